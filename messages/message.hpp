@@ -57,7 +57,7 @@ using AnyMessage = std::variant<
     // market hours and closing marks
     MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded, DayAccrued,
     // signals and intents
-    SendSignal, SignalReceived, SignalForcedFlatHandled, IntentCreated, IntentReleased, IntentCancelRequested,
+    SendSignal, SignalReceived, SideRefused, SignalForcedFlatHandled, IntentCreated, IntentReleased, IntentCancelRequested,
     // strategies
     StrategyVersionAdopted, StrategySwitched, StrategyIntent, StrategyCheckpointed, ModelAdopted, ModelSwitched, AdviceGiven,
     // ledger

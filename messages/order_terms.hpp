@@ -6,6 +6,9 @@
 
 namespace tally {
 
+enum class Side : std::uint8_t { buy, sell };
+BOOST_DESCRIBE_ENUM(Side, buy, sell)
+
 // A stop becomes a market order, a stop_limit a limit order, once the market trades at its stop price or beyond.
 enum class OrderType : std::uint8_t { market, limit, stop, stop_limit };
 BOOST_DESCRIBE_ENUM(OrderType, market, limit, stop, stop_limit)

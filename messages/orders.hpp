@@ -8,9 +8,6 @@
 
 namespace tally {
 
-enum class Side : std::uint8_t { buy, sell };
-BOOST_DESCRIBE_ENUM(Side, buy, sell)
-
 // The book asks the session for one net order.
 struct NetOrderRequested {
   static constexpr About about{110, 2, Layer::execution, "order.request", "batch", 4, Speaker::shard, 4, {{{1, 4}}}};

@@ -24,7 +24,8 @@ BOOST_DESCRIBE_STRUCT(EntryWindow, (), (from, until))
 
 // A provider's signal. It can carry no size; its time is the moment it is received.
 struct SendSignal {
-  static constexpr About about{20, 3, Layer::command, "strategy.signal", "source key", 4, Speaker::person, 7, {{{1, 5}, {6, 6}}}};
+  static constexpr About about{20, 4, Layer::command, "strategy.signal", "source key", 4, Speaker::person, 12,
+                               {{{1, 5}, {6, 6}, {7, 7}}}};
   static constexpr CommandNeeds needs{PriceScope::product, QuoteAge::fresh};
   IdempotencyKey key;
   SignalSourceId source;
@@ -33,8 +34,20 @@ struct SendSignal {
   std::optional<Ratio> stop_loss_ratio;  // sizes the position; a stop needs an operator's instruction; 0 < ratio <= 1
   bool roll = false;  // part of a futures or options roll: it moves open positions to the next contract and opens no others
   std::optional<EntryWindow> window{};  // written by the node; none: a denial is final, except in a group
+  // Set if the sender names only its order's side, which closes the source's opposite position. If there is none, a buy with
+  // direction 1 goes long, and anything else is denied.
+  std::optional<Side> side{};
 };
-BOOST_DESCRIBE_STRUCT(SendSignal, (), (key, source, product, direction, stop_loss_ratio, roll, window))
+BOOST_DESCRIBE_STRUCT(SendSignal, (), (key, source, product, direction, stop_loss_ratio, roll, window, side))
+
+// A flat source has sold, so it may be short. Its buys are denied until it sends a position for the product.
+struct SideRefused {
+  static constexpr About about{710, 1, Layer::intent, "strategy.signal", "source key", all_fields, Speaker::shard, 12};
+  IdempotencyKey key;
+  SignalSourceId source;
+  ProductId product;
+};
+BOOST_DESCRIBE_STRUCT(SideRefused, (), (key, source, product))
 
 struct SignalReceived {
   static constexpr About about{21, 3, Layer::intent, "strategy.signal", "source key", 12, Speaker::shard, 7, {{{1, 12}, {6, 15}}}};

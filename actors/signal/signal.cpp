@@ -54,6 +54,45 @@ bool is_source_stopped(const Signal::State& state, SignalSourceId source) {
   return state.openings.contains(source) && state.openings.at(source).stopped;
 }
 
+bool deny_if_source_cannot_signal(const Signal::State& state, const SendSignal& ask, Out<Signal::Events>& out) {
+  if (state.lot == Quantity{})
+    deny(ask.key, Code::UNKNOWN_PRODUCT, "the product is not defined in this account", out);
+  else if (state.is_held && ask.source == holding_source() && !state.holding_name_taken)
+    deny(ask.key, Code::SOURCE_BUILT_IN,
+         "this source is always long. To sell a held product, change the plan or use `tally flatten`", out);
+  else if (state.is_pair)
+    deny(ask.key, Code::CURRENCY_PAIR,
+         "the product only converts cash. To trade it by signals, define it without a base currency", out);
+  else
+    return false;
+  return true;
+}
+
+// An order's side opens a position only if it can mean nothing else, and never a short.
+void decide_order_side(const Signal::State& state, const SendSignal& ask, const Moment& moment, Out<Signal::Events>& out) {
+  const SendSignal exit{ask.key, ask.source, ask.product, {}, {}};
+  SendSignal as_position = ask;
+  as_position.side.reset();
+  const bool buys = ask.side == Side::buy, may_be_short = state.may_be_short.contains(ask.source);
+  const auto last = state.directions.find(ask.source);
+  const int position = last == state.directions.end() ? 0 : last->second.direction.value;
+  const Signal::Said* said = state.answered.find(key_of(ask.source, ask.key));
+
+  if (said && !may_be_short) return Signal::decide(state, said->direction.value == 0 ? exit : as_position, moment, out);
+  if (position == (buys ? -1 : 1)) return Signal::decide(state, exit, moment, out);
+  if (buys && ask.direction.value == 1 && !may_be_short) return Signal::decide(state, as_position, moment, out);
+  if (deny_if_source_cannot_signal(state, ask, out)) return;
+  if (!buys && position == 0 && !said) {
+    Signal::decide(state, exit, moment, out);  // followers can hold an imported position that no signal has opened
+    out(SideRefused{ask.key, ask.source, ask.product});
+  }
+  deny(ask.key, Code::SIDE_AMBIGUOUS,
+       std::string(buys ? "buy may cover a short, because an earlier sell of this source was refused"
+                        : "sell only closes a long, and the source has none") +
+           ". Add market_position to the alert, or send long, short or flat",
+       out);
+}
+
 }  // namespace
 
 std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source) {
@@ -127,6 +166,7 @@ void Signal::decide(const State& state, const SubscriptionUpdated& subscription,
 }
 
 void Signal::decide(const State& state, const SendSignal& ask, const Moment& moment, Out<Events>& out) {
+  if (ask.side) return decide_order_side(state, ask, moment, out);
   const auto deny = [&](Code rule, const char* reason) { out(CommandDenied{ask.key, rule, reason}); };
   const Said* said = state.answered.find(key_of(ask.source, ask.key));
   if (!is_stop_loss_ratio(ask.stop_loss_ratio) && is_direction(ask.direction)) {
@@ -143,12 +183,7 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
   }
   if (said && *said == Said{ask.direction, ask.stop_loss_ratio}) return;  // a retry changes nothing
   if (said) return deny(Code::KEY_REUSED, "this idempotency key was already used for a different signal");
-  if (state.lot == Quantity{}) return deny(Code::UNKNOWN_PRODUCT, "the product is not defined in this account");
-  if (state.is_held && ask.source == holding_source() && !state.holding_name_taken)
-    return deny(Code::SOURCE_BUILT_IN,
-                "this source is always long. To sell a held product, change the plan or use `tally flatten`");
-  if (state.is_pair)
-    return deny(Code::CURRENCY_PAIR, "the product only converts cash. To trade it by signals, define it without a base currency");
+  if (deny_if_source_cannot_signal(state, ask, out)) return;
   if (!is_direction(ask.direction)) return deny(Code::DIRECTION_OUT_OF_RANGE, "direction must be -1, 0 or 1");
   if (!is_stop_loss_ratio(ask.stop_loss_ratio)) return deny(Code::STOP_LOSS_RATIO_OUT_OF_RANGE, stop_ratio_range);
 
@@ -233,9 +268,15 @@ void Signal::evolve(State& state, const SignalReceived& signal) {
   if (signal.direction.value != 0 && (known || !signal.subscriptions.empty() || state.directions.size() < directions_max))
     state.directions.emplace(signal.source, Said{signal.direction, signal.stop_loss_ratio});
   if (signal.source == holding_source()) state.holding_name_taken = true;
+  state.may_be_short.erase(signal.source);
   record_opening(state, signal);
   state.priced.reset();
   if (state.retries.waiting.empty()) state.retries.early = 0;
+}
+
+void Signal::evolve(State& state, const SideRefused& refused) {
+  if (state.subscribers.contains(refused.source) || state.may_be_short.size() < directions_max)
+    state.may_be_short.insert(refused.source);
 }
 
 }  // namespace tally

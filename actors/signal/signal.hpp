@@ -22,13 +22,13 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 11;
+  static constexpr int reducer_version = 12;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
                         EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
                         DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered, SignalPriced,
                         ResizeRequested, ResizeDeferred, LotMoveAccepted, DriftResolved, LostExitCompleted, CommissionsReported>;
   using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
-                        LateEntryGranted, QuoteApplied, StopLevelSet, ResizeDue, LotMoveProposed, LostEntryMatched>;
+                        LateEntryGranted, QuoteApplied, StopLevelSet, ResizeDue, LotMoveProposed, LostEntryMatched, SideRefused>;
 
   static constexpr std::size_t directions_max = 1'024;  // beyond this, only sources with a subscription are added
 
@@ -99,6 +99,7 @@ struct Signal {
     std::vector<PositionsConverted> conversions{};  // the last splits and spin-offs, without their rows
     bool is_held = false;                           // a plan has subscribed to holding_source()
     bool holding_name_taken = false;                // a user's source has sent a signal under that name
+    boost::container::flat_set<SignalSourceId> may_be_short{};  // from SideRefused to the source's next signal
   };
 
   static void watches(const State& state, PriceWatch& out);
@@ -125,6 +126,7 @@ struct Signal {
   static void evolve(State& state, const ProductDefined& product);
   static void evolve(State& state, const SubscriptionUpdated& subscription);
   static void evolve(State& state, const SignalReceived& signal);
+  static void evolve(State& state, const SideRefused& refused);
   static void evolve(State& state, const PositionsConverted& converted);
   static void evolve(State& state, const ProductTermsApplied& applied) { state.terms_applied = applied.number; }
   static void evolve(State& state, const QuoteCaptured& captured) { state.quote = captured.quote; }
@@ -159,7 +161,7 @@ BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
 BOOST_DESCRIBE_STRUCT(Signal::State, (),
                       (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns, rate, terms,
                        terms_applied, is_pair, directions, retries, tick, quote, openings, stops, previous_stops, stop_levels,
-                       priced, conversions, is_held, holding_name_taken, commission_min))
+                       priced, conversions, is_held, holding_name_taken, commission_min, may_be_short))
 
 // None if the source is flat.
 std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source);

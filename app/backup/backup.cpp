@@ -14,6 +14,8 @@
 #include "app/backup/backup_folder.hpp"
 #include "app/backup/summed_files.hpp"
 #include "app/notify/alert_reader.hpp"
+#include "node/core/shard_names.hpp"
+#include "node/storage/served_time.hpp"
 #include "app/setup/account_draft.hpp"
 #include "files/time_text.hpp"
 #include "node/core/control/control_client.hpp"
@@ -289,7 +291,10 @@ BackupReport restore_backup(const fs::path& from, const DataDirectory& data, con
     StagedDirectory staged(in_place ? data.path / "restore" : data.path);
     const DataDirectory restored{staged.path()};
     const BackupReport report = copy ? unpack_incremental(*copy, sums, restored) : unpack_full(from, sums, restored);
-    for (const BackupReport::Shard& shard : report.shards) skip_restored_alerts(restored, shard.name, shard.end);
+    for (const BackupReport::Shard& shard : report.shards) {
+      skip_restored_alerts(restored, shard.name, shard.end);
+      if (is_account_shard(shard.name)) write_served_time(restored, shard.name, served_before_restore);
+    }
     if (in_place) move_in(restored, data);
     else staged.commit();
     return report;

@@ -30,7 +30,6 @@ constexpr std::int64_t idle_save_interval_ns = 10 * ns_per_s;
 constexpr std::int64_t notifier_recheck_interval_ns = 5 * ns_per_s;
 constexpr std::int64_t switch_retry_ns = 15 * ns_per_s;  // Healthchecks may ignore more than five requests a minute
 constexpr std::int64_t lasting_failure_ns = 10 * ns_per_s;
-constexpr std::int64_t health_check_age_ns_max = 30 * ns_per_s;
 
 std::chrono::milliseconds notifier_poll_interval() { return std::chrono::milliseconds(clock_is_shifted() ? 250 : 1'000); }
 
@@ -209,14 +208,9 @@ class Notifier {
     if (channel.due || steady_time() < next_switch_check_) return;
     lock.unlock();
     const NodeHealth health = leadership == NodeLeadership::leader ? reader.health() : NodeHealth{};
-    std::string obstacle = leadership == NodeLeadership::leader ? exit_blocking_problem(health, reader.account())
-                                                                : std::string(text_of(Code::NOT_LEADER));
+    const std::string obstacle = leadership == NodeLeadership::leader ? exit_blocking_problem(health, reader.account())
+                                                                      : std::string(text_of(Code::NOT_LEADER));
     const Time now = steady_time();
-    if (obstacle.empty()) {
-      const std::int64_t checked_at = health.find(reader.account())->hosted.checked_at;
-      if (std::exchange(checked_at_, checked_at) != checked_at) check_seen_at_ = now;
-      if (now - check_seen_at_ > health_check_age_ns_max) obstacle = text_of(Code::STATUS_UNKNOWN);
-    }
     if (std::exchange(switch_obstacle_, obstacle) != obstacle)
       log_notifier(obstacle.empty() ? "requesting the dead man's switch" : "not requesting the dead man's switch: " + obstacle);
     lock.lock();
@@ -374,8 +368,6 @@ class Notifier {
   // Only the reading thread uses these.
   std::vector<bool> delivers_to_;
   Time next_assignment_check_;
-  std::int64_t checked_at_ = 0;  // the time of the node's last health check
-  Time check_seen_at_;
   std::optional<std::string> switch_obstacle_;
   bool has_shutdown_notice_ = false;
   std::optional<SentAlertsFile> sent_file_;

@@ -72,6 +72,7 @@ AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std:
   name_ = std::move(name);
   make_time_steps();
   const StartingPoint point = starting_point(*journal_, account());
+  resumed_from_ = point.at;
   start_shards(right, point);
   if (live_marks_) mark_threads_ = live_marks_->start();
   start_strategies(!may_act_ || !profile_.bundled_models.empty());  // the files of a bundle are never outdated

@@ -114,6 +114,7 @@ class AccountNode {
     return record(text_of(code), severity, std::move(subject), std::move(text));
   }
   const std::string& name() const { return name_; }
+  Time resumed_from() const { return resumed_from_; }  // the time of the journal's last entry before this start
   BarTape& tape() { return *tape_; }                            // of the venue's bars, wherever it is
   bool may_act() const { return !may_act_ || may_act_(); }
   // Whether the venue has told this node of everything that it recorded up to that number, and strategies have judged it.
@@ -147,6 +148,7 @@ class AccountNode {
 
   Profile profile_;
   std::string name_;
+  Time resumed_from_;
   std::function<bool()> may_act_;
   std::shared_ptr<Journal> journal_;
   std::shared_ptr<TimeAuthority> time_;

@@ -17,6 +17,7 @@
 #include "node/cluster/leader_calls.hpp"
 #include "node/cluster/node_calls.hpp"
 #include "node/cluster/node_versions.hpp"
+#include "node/storage/served_time.hpp"
 
 namespace tally {
 namespace {
@@ -204,6 +205,22 @@ void ClusterHealth::watch() {
     } catch (const TryAgain&) {  // the new leader is still starting the account
       lock.lock();
       outage.unrecorded = text;
+    }
+  }
+}
+
+// An elected node may fail to start the account, so only its response counts.
+void ClusterHealth::note_served_accounts(const DataDirectory& data) {
+  for (const Symbol account : accounts_.names()) {
+    const auto replica = journal_.replica(account);
+    const Time now = wall_clock();
+    if (!is_current_replica(replica) || replica->leader == book_.self()) continue;
+    if (std::abs(now - served_at_[account]) < served_time_interval_ns) continue;
+    try {
+      throw_if_failed(leaders_.run_once(account, "ping", {{"op", "ping"}}));
+      write_served_time(data, account, served_at_[account] = now);
+    } catch (const Failure& failure) {
+      spdlog::debug("no node runs account {}: {}", account.text(), failure.what());
     }
   }
 }

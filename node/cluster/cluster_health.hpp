@@ -9,6 +9,7 @@
 #include <mutex>
 
 #include "messages/symbol.hpp"
+#include "node/config/data_directory.hpp"
 #include "node/core/health.hpp"
 #include "persistence/consensus/types.hpp"
 
@@ -45,6 +46,8 @@ class ClusterHealth {
 
   // Tracks outages and records those that have ended. Call it periodically, from one thread.
   void watch();
+  // Keeps this node's served times (node/storage/served_time.hpp) while other nodes run the accounts. Call it likewise.
+  void note_served_accounts(const DataDirectory& data);
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -72,6 +75,8 @@ class ClusterHealth {
   std::mutex peers_mutex_;  // held while the other nodes are queried
   std::map<std::string, PeerReport> peers_;
   Clock::time_point queried_{};
+
+  std::map<Symbol, Time> served_at_;
 
   mutable std::mutex mutex_;
   std::string console_;

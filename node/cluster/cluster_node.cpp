@@ -285,6 +285,7 @@ void ClusterNode::keep() {
   chore([this] { watch(); });
   chore([this] { watch_certificates(); });
   attempt_quietly([this] { health_.watch(); });
+  chore([this] { health_.note_served_accounts(data_); });
   attempt_quietly([this] { reports_.tell(); });
   chore([this] { hand_overs_.rebalance(); });
   if (unexpected) std::rethrow_exception(unexpected);

@@ -28,8 +28,6 @@ std::optional<std::vector<std::string>> affected_subjects(std::string_view rule,
   return subjects;
 }
 
-bool has_check_failed(const HostedHealth& hosted) { return is_cause_listed(hosted, text_of(Code::STATUS_UNKNOWN), ""); }
-
 }  // namespace
 
 bool shows_cause(std::string_view code, std::string_view rule) {
@@ -37,11 +35,11 @@ bool shows_cause(std::string_view code, std::string_view rule) {
                                              [&](std::optional<Code> other) { return other && code == *other; });
 }
 
-bool is_check_complete(const HostedHealth& hosted) { return hosted.catch_up.step.empty() && !has_check_failed(hosted); }
+bool is_check_complete(const HostedHealth& hosted) { return hosted.catch_up.step.empty() && !is_status_unknown(hosted); }
 
 std::vector<EndedCause> ended_causes(const NodeHealth& health, const AccountHealth& account) {
   const HostedHealth& hosted = account.hosted;
-  if (account.leader.empty() || hosted.alerts_checked_through == 0 || has_check_failed(hosted)) return {};
+  if (account.leader.empty() || hosted.alerts_checked_through == 0 || is_status_unknown(hosted)) return {};
   const std::vector<HealthProblem> node_problems = problems_of(health);
   std::vector<EndedCause> ended;
   for (const CodeRow& row : code_rows()) {

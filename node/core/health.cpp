@@ -129,6 +129,10 @@ std::vector<HealthProblem> problems_of(const NodeHealth& health) {
   return with_remedies(std::move(problems));
 }
 
+bool is_status_unknown(const HostedHealth& hosted) {
+  return std::ranges::contains(hosted.problems, text_of(Code::STATUS_UNKNOWN), &HealthProblem::code);
+}
+
 int catch_up_number(const CatchUpHealth& catch_up) {
   const auto found = std::ranges::find(catch_up_steps, catch_up.step, &CatchUpStepName::step);
   return found == std::end(catch_up_steps) ? 0 : static_cast<int>(found - catch_up_steps) + 1;
@@ -173,6 +177,7 @@ std::string why_not_ready(const NodeHealth& health, std::string_view account) {
   for (const AccountHealth& candidate : health.accounts) {
     if (!account.empty() && candidate.account != account) continue;
     if (candidate.leader.empty()) return std::string(text_of(Code::NO_LEADER));
+    if (is_status_unknown(candidate.hosted)) return std::string(text_of(Code::STATUS_UNKNOWN));
     if (candidate.hosted.broker != "connected") return std::string(text_of(Code::BROKER_DISCONNECTED));
     if (!candidate.current()) return std::string(text_of(Code::CATCHING_UP));
   }

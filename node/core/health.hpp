@@ -263,6 +263,8 @@ std::vector<HealthProblem> problems_of(const AccountHealth& account);
 // The problems of the nodes, including each one that is unreachable.
 std::vector<HealthProblem> problems_of(const NodeHealth& health);
 
+bool is_status_unknown(const HostedHealth& hosted);
+
 int catch_up_number(const CatchUpHealth& catch_up);  // from 1 to 4, or 0
 
 // Texts for operators.

@@ -26,6 +26,7 @@
 #include "node/operations/operator_tasks.hpp"
 #include "node/operations/protection_health.hpp"
 #include "node/operations/restore_steps.hpp"
+#include "node/operations/source_tasks.hpp"
 #include "node/operations/task_list.hpp"
 #include "node/views/position_mismatches.hpp"
 
@@ -171,6 +172,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   add_mismatches(reading, mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches, now);
   std::ranges::move(plan_tasks(reading, account, fold.facts().idle_deposits, strategies), std::back_inserter(condition.tasks));
+  add_source_tasks(reading, fold.facts(), condition.followed, condition.tasks);
   condition.balance_differs_since = start_of_balance_difference(reading.state<Treasury>(account));
   condition.resizes = open_resizes(reading);
   for (OpenResize& resize : condition.resizes)

@@ -288,6 +288,13 @@ std::vector<ProductId> rates_to_quote(const HealthObservations& observed) {
   return {rates.begin(), rates.end()};
 }
 
+void mark_if_outdated(HostedHealth& health, std::chrono::nanoseconds age) {
+  if (age < std::chrono::minutes(1) || is_status_unknown(health)) return;
+  health.problems.insert(health.problems.begin(),
+                         problem_of(Code::STATUS_UNKNOWN, "The last health check is over a minute old, because the node is "
+                                                          "busy or hangs. Newer problems are not listed."));
+}
+
 HostedHealth assess_health(const HealthObservations& observed) {
   HostedHealth health{observed.broker.connection, observed.broker.detail};
   health.clock = observed.live_clock ? "live" : "backtest";

@@ -5,6 +5,7 @@
 // and neither is the wait for a bar that has not closed yet.
 #pragma once
 
+#include <chrono>
 #include <span>
 
 #include "node/core/market_view.hpp"
@@ -39,6 +40,9 @@ struct HealthObservations {
 
 // The problems in the result have no start times (`since`) yet.
 HostedHealth assess_health(const HealthObservations& observed);
+
+// Adds STATUS_UNKNOWN if the observations behind `health` are a minute old.
+void mark_if_outdated(HostedHealth& health, std::chrono::nanoseconds age);
 
 // The products whose price is an exchange rate that is missing or will soon be stale. An entry would request their quotes, so
 // the monitor does too.

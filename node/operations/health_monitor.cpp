@@ -19,8 +19,9 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds health_check_interval{500}, quiet_health_check_interval{1'000};
-constexpr std::int64_t sleep_ns_min = 30 * ns_per_s;  // a longer pause between two checks means that the machine slept
-constexpr int refresh_pause_factor = 30;              // reading the account's state takes about 3 % of a core at most
+constexpr std::int64_t sleep_ns_min = 30 * ns_per_s;      // a longer pause between two checks means that the machine slept
+constexpr int refresh_pause_factor = 30;                  // reading the account's state takes about 3 % of a core
+constexpr std::chrono::seconds refresh_interval_max{15};  // it takes more if the status would otherwise be outdated
 
 // A strategy lags briefly whenever a bar arrives. Progress is sampled repeatedly, so that this is not reported as a catch-up.
 std::vector<StrategyProgress> debounced_strategy_progress(const StrategyRunner& runner) {
@@ -49,6 +50,7 @@ std::vector<ProductId> unpriced_held_parts(const HealthObservations& observed) {
 HealthMonitor::HealthMonitor(AccountNode& node, const std::optional<DataDirectory>& data)
     : node_(node), started_at_(node.time().now()), probe_(node.profile().venue_reach.address) {
   if (data) users_.emplace(*data);
+  if (data && node.time().mode() == TimeAuthority::Mode::live) outages_.emplace(node, *data);
   node.add_configured_sources();
   condition_.reconciling = true;  // until the first check
   published_.set(health_ = assessed_ = assess_health(initial_observations()));
@@ -64,12 +66,15 @@ NodeHealth HealthMonitor::report() const {
   AccountHealth account{std::string(node_.account().text()), node_.name()};
   account.age_ms = 0;
   account.replicas = {{node_.name(), "leader", static_cast<std::int64_t>(node_.journal().committed(node_.account()))}};
+  const Clock::duration age = Clock::now() - published_current_at_.load();  // first, so that it is never too low
   account.hosted = *published_.get();
+  mark_if_outdated(account.hosted, age);
   return {node_.name(), "", {{node_.name(), true, true}}, {std::move(account)}};
 }
 
 void HealthMonitor::catch_up() {
-  if (published_as_of_ == node_.journal().committed(node_.account())) return;
+  const bool is_recent = Clock::now() - published_current_at_.load() < refresh_interval_max;
+  if (is_recent && published_as_of_ == node_.journal().committed(node_.account())) return;
   refresh_requested_ = true;
   worker_.flush(std::chrono::seconds(2));
 }
@@ -94,6 +99,7 @@ void HealthMonitor::step() {
   for (AlertTriggered& alert : tracker_.update(health, began)) record(std::move(alert));
   published_.set(health_ = std::move(health));
   published_as_of_ = condition_as_of_;
+  published_current_at_ = condition_current_at_;
   if (is_active || !health_.problems.empty()) worker_.wake_after(health_check_interval);
 }
 
@@ -170,7 +176,7 @@ void HealthMonitor::refresh_condition() {
   alerts_checked_through_ = newest_alert_at;
   condition_as_of_ = committed;
   condition_current_at_ = checked_at;
-  refresh_not_before_ = began + refresh_pause_factor * (Clock::now() - began);
+  refresh_not_before_ = began + std::min<Clock::duration>(refresh_pause_factor * (Clock::now() - began), refresh_interval_max);
 }
 
 void HealthMonitor::check_tokens(const HealthObservations& observed, HostedHealth& health) {

@@ -8,6 +8,7 @@
 #include "node/account/account_node.hpp"
 #include "node/core/worker.hpp"
 #include "node/operations/health_assessment.hpp"
+#include "node/operations/outage_watch.hpp"
 #include "node/operations/problem_tracker.hpp"
 #include "node/operations/status_fold.hpp"
 #include "node/operations/token_watch.hpp"
@@ -21,7 +22,7 @@ class HealthMonitor {
   // `node` outlives the monitor. The users are read from `data`.
   HealthMonitor(AccountNode& node, const std::optional<DataDirectory>& data);
 
-  // Does no I/O. Thread-safe.
+  // Does no I/O. Thread-safe. It includes STATUS_UNKNOWN if the last check is outdated.
   NodeHealth report() const;
   // Waits until the report covers every committed entry, but for two seconds at most. Thread-safe.
   void catch_up();
@@ -42,7 +43,9 @@ class HealthMonitor {
   Time started_at_;
   Published<HostedHealth> published_;
   std::atomic<Offset> published_as_of_{0};
+  std::atomic<Clock::time_point> published_current_at_{Clock::now()};  // this clock ignores sleep and simulated time
   std::atomic<bool> refresh_requested_{false};
+  std::optional<OutageWatch> outages_;
 
   // The rest belongs to the worker.
   HostedHealth health_;    // as last published
@@ -59,7 +62,7 @@ class HealthMonitor {
   StatusProjection projection_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;
-  Clock::time_point condition_current_at_{};
+  Clock::time_point condition_current_at_ = Clock::now();
   Time alerts_checked_through_{};
   Clock::time_point refresh_not_before_{};
   Worker worker_;

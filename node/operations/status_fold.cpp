@@ -23,7 +23,7 @@ void StatusProjection::advance(const Journal& journal, Symbol account) {
     facts_ = cached.facts;
     for (const AlertTriggered& alert : cached.alerts) alerts_.add(alert, read_);
   };
-  fold_on<CachedStatusFold>(journal, account, "status/8", restore, apply_entry, [this] {
+  fold_on<CachedStatusFold>(journal, account, "status/9", restore, apply_entry, [this] {
     CachedStatusFold cached{read_, facts_};
     for (const auto& [key, group] : alerts_.groups()) cached.alerts.push_back(group.newest);
     return cached;
@@ -40,6 +40,7 @@ void StatusProjection::fold(const Entry& entry) {
     if (const auto* alert = get_if<AlertTriggered>(&event.body)) {
       facts_.newest_alert_at = std::max(facts_.newest_alert_at, alert->at);
       if (alert->rule == Code::VENUE_UNREACHABLE) facts_.venue_unreachable = true;
+      if (alert->rule == Code::SIGNALS_MAY_BE_LOST) facts_.outages.try_emplace(SignalSourceId(alert->subject), *alert);
       if (alert->rule == Code::FEES_DEFERRED) facts_.fees_deferred = true;
       if (alert->rule == Code::WITHDRAWAL_REDUCED && alert->severity != Severity::info)
         facts_.reduced_withdrawals.insert_or_assign(InvestorId(alert->subject), *alert);
@@ -48,6 +49,9 @@ void StatusProjection::fold(const Entry& entry) {
         if (alert->severity == Severity::info) facts_.stop_crossings.emplace(SubscriptionId(alert->subject), alert->at);
       }
     }
+    if (const auto* signal = get_if<SignalReceived>(&event.body)) facts_.outages.erase(signal->source);
+    if (const auto* acknowledged = get_if<AlertAcknowledged>(&event.body))
+      std::erase_if(facts_.outages, [&](const auto& outage) { return acknowledged->covers(outage.second); });
     if (const auto* settled = get_if<WithdrawalSettled>(&event.body)) {  // it follows its own alert
       const auto alert = facts_.reduced_withdrawals.find(settled->investor);
       if (alert != facts_.reduced_withdrawals.end() && (settled->paid == settled->asked || alert->second.at != settled->at))

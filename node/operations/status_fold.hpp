@@ -27,10 +27,12 @@ struct StatusFacts {
   IdleDeposits idle_deposits{};
   SessionLog sessions{};
   std::map<InvestorId, AlertTriggered> reduced_withdrawals{};  // if an investor's last withdrawal left equity unpaid
+  std::map<SignalSourceId, AlertTriggered> outages{};          // the first since the source's last signal or acknowledgement
 };
 BOOST_DESCRIBE_STRUCT(StatusFacts, (),
                       (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since,
-                       venue_unreachable, fees_deferred, attempts, stop_crossings, idle_deposits, sessions, reduced_withdrawals))
+                       venue_unreachable, fees_deferred, attempts, stop_crossings, idle_deposits, sessions, reduced_withdrawals,
+                       outages))
 
 class StatusProjection {
  public:

@@ -57,7 +57,7 @@ TEST_CASE("A signal looks as a provider writes it") {
   CHECK(signal.stop_loss_ratio == Ratio::parse("0.02"));
   CHECK(
       boost::json::serialize(to_json(message)) ==
-      R"({"message":"SendSignal","schema_version":3,"key":"k-1","source":"trend","product":"BTC-USD","direction":1,)"
+      R"({"message":"SendSignal","schema_version":4,"key":"k-1","source":"trend","product":"BTC-USD","direction":1,)"
       R"("stop_loss_ratio":"0.02","roll":false})");
 }
 

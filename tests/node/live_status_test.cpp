@@ -479,6 +479,17 @@ TEST_CASE("The alert of a payout ends with its own transfer, although another pa
   CHECK_FALSE(ended("1"));
 }
 
+TEST_CASE("A health check that is a minute old makes the status unknown and the node not ready") {
+  NodeHealth health{"a", "", {}, {{.account = "demo", .leader = "a", .age_ms = 0, .hosted = {.broker = "connected"}}}};
+  HostedHealth& hosted = health.accounts[0].hosted;
+  mark_if_outdated(hosted, std::chrono::seconds(59));
+  CHECK(why_not_ready(health, "demo").empty());
+  for (const int seconds : {60, 61}) mark_if_outdated(hosted, std::chrono::seconds(seconds));
+  REQUIRE(hosted.problems.size() == 1);
+  CHECK(hosted.problems[0].is_critical());
+  CHECK(why_not_ready(health, "demo") == "STATUS_UNKNOWN");
+}
+
 TEST_CASE("The cause of an alert has ended only if a later, complete check does not find it") {
   const NodeHealth nodes{"a", "cluster", {{"a", true, true}, {"b", false, false}}};
   AccountHealth account{"demo", "a"};

@@ -22,6 +22,7 @@
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
 #include "node/core/payout_alerts.hpp"
+#include "node/operations/status_fold.hpp"
 #include "persistence/atomic_file.hpp"
 #include "node/storage/cached_fold.hpp"
 
@@ -103,8 +104,11 @@ void acknowledge_alerts(const CommandLine& line, const AlertArguments& arguments
   AlertAcknowledged acknowledged{key_or_fresh(arguments.key), parsed<OperatorId>(line.by, "--by"), {}, arguments.subject};
   if (!arguments.all) acknowledged.rule = parsed<RuleId>(arguments.rule, "RULE");
   const auto node = open_account(line.where);
-  const AlertGroups open = recorded_alerts(*node->journal(), node->account(), false);
-  if (std::ranges::none_of(open.groups(), [&](const auto& group) { return acknowledged.covers(group.second.newest); }))
+  StatusProjection status;
+  status.advance(*node->journal(), node->account());
+  if (std::ranges::none_of(status.open_alerts().groups(),
+                           [&](const auto& row) { return acknowledged.covers(row.second.newest); }) &&
+      std::ranges::none_of(status.facts().outages, [&](const auto& row) { return acknowledged.covers(row.second); }))
     throw CommandFailed(exit_not_found, "no open critical alert matches. `tally alert list` shows the open alerts.");
   submit_and_print(line, *node, acknowledged);
 }

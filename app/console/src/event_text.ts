@@ -107,6 +107,7 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   IntentCreated: ({ target = '0', product }) => `Set the target position to ${signed(target)} ${product}`,
   IntentReleased: ({ quantity = '0', product, reason }) => `Did not trade ${signed(quantity)} ${product}: ${reason}`,
   IntentCancelRequested: ({ product }) => `Requested to cancel any unfilled entry in ${product}`,
+  SideRefused: () => 'Refused a sale from flat',
   SignalForcedFlatHandled: () => 'Received an exit signal',
   EntryDeferred: ({ signal, product, obstacle }) =>
     `Postponed the ${signal ? 'entry in' : 'exit from'} ${product}${cause(obstacle)}`,

@@ -115,7 +115,7 @@ void describe_delivery(const HttpRequest& request, bool is_duplicate, DeliveryNo
     note.delivery.product = product->get_string();
   const WebhookAlert alert = parse_alert(body);
   note.delivery.product = alert.product;
-  note.delivery.direction = alert.direction;
+  if (!alert.side) note.delivery.direction = alert.direction;
   if (request.relayed_at_ms != 0)
     note.relay_key = relayed_key_for_alert(alert, request.relayed_at_ms).text();
   else if (alert.previous && is_duplicate)
@@ -182,6 +182,7 @@ std::size_t follower_positions(Mirrors& mirrors, Symbol account, const std::stri
 
 void raise_refusal_alert(Mirrors& mirrors, Symbol account, const DeliveryNote& note) {
   const SignalDelivery& delivery = note.delivery;
+  if (delivery.reason.contains(text_of(Code::SIDE_AMBIGUOUS))) return;  // it was no exit, and its source has a task
   const bool has_exited = reports_reversal_exit(delivery.reason);
   const std::size_t open_positions = has_exited ? 0 : follower_positions(mirrors, account, delivery.source);
   const std::string& sender = delivery.source.empty() ? note.user : delivery.source;
@@ -261,7 +262,8 @@ void record_duplicate(const RequestContext& context, Symbol account, const SendS
   context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
     mirror.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
       if (state.source != signal.source || state.product != signal.product || !state.heard || state.heard->by_operator) return;
-      direction_differs = direction_differs || state.heard->direction != signal.direction;
+      const Direction heard = state.heard->direction;
+      direction_differs |= signal.side ? heard.value == (signal.side == Side::buy ? -1 : 1) : heard != signal.direction;
     });
   });
   record_delivery(context.users, context.mirrors, context.request,

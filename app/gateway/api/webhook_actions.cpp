@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
 
+#include "actors/signal/signal.hpp"
 #include "actors/signal/stop_ratio.hpp"
 #include "files/wall_time.hpp"
 #include "app/gateway/api/command_response.hpp"
@@ -84,6 +85,15 @@ SourceHistory source_history(const RequestContext& context, Symbol account, cons
   return history;
 }
 
+// Each product has its own signal entity, which knows only the refusals for that product.
+bool may_be_short_anywhere(Mirrors& mirrors, Symbol account, SignalSourceId source) {
+  return mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    bool found = false;
+    mirror.states().for_each<Signal>([&](Symbol, const Signal::State& state) { found |= state.may_be_short.contains(source); });
+    return found;
+  });
+}
+
 CommandTold send_plain_alert(const RequestContext& context, Symbol account, const WebhookAlert& alert,
                              const SourceHistory& history) {
   const std::int64_t relayed_at_ms = context.request.relayed_at_ms;
@@ -93,6 +103,8 @@ CommandTold send_plain_alert(const RequestContext& context, Symbol account, cons
       : history.rows ? key_for_alert(alert, *history.rows, wall_time())
                      : unique_key_for_alert(alert, wall_time());
   SendSignal signal{key, SignalSourceId(context.who.of), history.product, alert.direction, alert.stop_loss_ratio};
+  signal.side = alert.side;
+  if (alert.side == Side::buy && may_be_short_anywhere(context.mirrors, account, signal.source)) signal.direction = {};
   try {
     CommandTold response = submit_command(context, account, signal);
     if (response.repeated) record_duplicate(context, account, signal);

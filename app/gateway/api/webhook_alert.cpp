@@ -1,8 +1,8 @@
 // Parses a webhook alert from a charting site such as TradingView, and derives the idempotency key of its signal.
 //
-// A derived key consists of a prefix that ends in "~", a direction letter, and a number (a journal offset or a time). If the
-// alert also names the previous position, the key has two letters: "abc~FL1700000000000" is a transition from flat to long. If
-// the reverse proxy relayed the alert, the number is the proxy's receive time in milliseconds.
+// A derived key consists of a prefix that ends in "~", a letter for the direction or side, and a number (a journal offset or a
+// time). If the alert also names the previous position, the key has two letters: "abc~FL1700000000000" is a transition from flat
+// to long. If the reverse proxy relayed the alert, the number is the proxy's receive time in milliseconds.
 #include "app/gateway/api/webhook_alert.hpp"
 
 #include <algorithm>
@@ -21,6 +21,7 @@ namespace tally {
 namespace {
 
 constexpr std::size_t alert_key_prefix_max = 32;  // leaves room in an idempotency key for "~", a direction and 19 digits
+constexpr std::int64_t side_retry_ns = 15 * ns_per_s;
 
 // "Market_Position" and "marketPosition" both become "marketposition".
 std::string normalized_alert_word(std::string_view text) {
@@ -76,14 +77,29 @@ std::optional<Direction> direction_field_in(const boost::json::value& body, cons
   if (word.empty()) return std::nullopt;
   if (const auto found = directions.find(word); found != directions.end()) return Direction{found->second};
   throw BadRequest("$." + std::string(name) +
-                   ": must be buy, long or 1 to go long; sell, short or -1 to go short; or flat, close, exit or 0 to close");
+                   ": must be long or 1 to go long, short or -1 to go short, flat, close, exit or 0 to close, or buy or sell");
 }
 
 // The position after the order takes precedence over the order's side, because a "sell" may close a long or open a short.
-Direction alert_direction(const boost::json::value& body) {
-  for (const char* name : {"market_position", "action", "order_action"})
-    if (const auto direction = direction_field_in(body, name)) return *direction;
+void read_alert_direction(const boost::json::value& body, WebhookAlert& alert) {
+  for (const char* name : {"market_position", "action", "order_action"}) {
+    const auto direction = direction_field_in(body, name);
+    if (!direction) continue;
+    const std::string word = normalized_alert_word(alert_field(body, name));
+    if (word == "buy" || word == "sell") alert.side = word == "buy" ? Side::buy : Side::sell;
+    alert.direction = alert.side == Side::sell ? Direction{} : *direction;
+    return;
+  }
   throw BadRequest("$.action: required field is missing. Send long, short or flat in action or in market_position");
+}
+
+// The previous position turns a side into a transition. A sale from flat stays a side, because only a position opens a short.
+void apply_previous_position(WebhookAlert& alert) {
+  if (!alert.side || !alert.previous) return;
+  const bool buys = alert.side == Side::buy;
+  if (!buys && alert.previous->value == 0) return alert.previous.reset();
+  alert.direction = {static_cast<std::int8_t>(std::clamp(alert.previous->value + (buys ? 1 : -1), -1, 1))};
+  alert.side.reset();
 }
 
 // Plotted values arrive with up to 17 digits, or as NaN while an indicator warms up.
@@ -130,8 +146,13 @@ char direction_letter(Direction direction, bool has_bad_ratio = false) {
   return direction_letters[direction.value + (has_bad_ratio ? 4 : 1)];
 }
 
+// Either side can become a flat signal, so only the key tells which one it was.
+std::string derived_key_start(const WebhookAlert& alert, Time now) {
+  return alert_key_prefix(alert, now) + (!alert.side ? direction_letter(alert.direction) : alert.side == Side::buy ? 'B' : 'X');
+}
+
 IdempotencyKey derived_key(const WebhookAlert& alert, Time now, std::uint64_t number) {
-  return IdempotencyKey(alert_key_prefix(alert, now) + direction_letter(alert.direction) + std::to_string(number));
+  return IdempotencyKey(derived_key_start(alert, now) + std::to_string(number));
 }
 
 // Extracts the proxy's receive time from a key, or returns 0. Keys that end in an offset have fewer digits, and those that end in
@@ -158,14 +179,15 @@ WebhookAlert parse_alert(const boost::json::value& body) {
   alert.product = alert_field(body, "product");
   if (alert.product.empty()) alert.product = alert_field(body, "ticker");
   if (alert.product.empty()) throw BadRequest("$.product: required field is missing. Send the product's name, such as BTC-USD");
-  alert.direction = alert_direction(body);
+  read_alert_direction(body, alert);
   alert.key = alert_field(body, "key");
-  read_alert_ratio(body, alert);
   try {
     alert.previous = direction_field_in(body, "prev_market_position");
   } catch (const BadRequest&) {  // an error in this field must not block an exit
     alert.remarks.emplace_back("prev_market_position was ignored, because it is not long, short or flat");
   }
+  apply_previous_position(alert);
+  read_alert_ratio(body, alert);
   return alert;
 }
 
@@ -175,6 +197,10 @@ IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRo
     return signal.key.text() == alert.key || signal.key.text().starts_with(key_prefix);
   };
   const auto repeats = [&](const SignalRow& signal) {
+    // A repeated side is not idempotent, so one without a key is also recognized just after its minute has ended.
+    if (alert.side)
+      return signal.key.text().starts_with(derived_key_start(alert, now)) ||
+             signal.key.text().starts_with(derived_key_start(alert, now + -side_retry_ns));
     // An alert with a bad stop ratio is recorded only as an exit.
     if (!is_stop_loss_ratio(alert.stop_loss_ratio)) return same_key(signal) && signal.direction.value == 0;
     return same_key(signal) && signal.direction == alert.direction && signal.stop_loss_ratio == alert.stop_loss_ratio;
@@ -182,7 +208,7 @@ IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRo
   if (!history.empty() && repeats(history.front())) return history.front().key;
   if (!history.empty() && !alert.key.empty() && !same_key(history.front()))
     if (const auto earlier = std::ranges::find_if(history, repeats); earlier != history.end()) return earlier->key;
-  if (fits_key(alert.key, IdempotencyKey::length_max) && std::ranges::none_of(history, same_key))
+  if (!alert.side && fits_key(alert.key, IdempotencyKey::length_max) && std::ranges::none_of(history, same_key))
     return IdempotencyKey(alert.key);
   return derived_key(alert, now, history.empty() ? 0 : history.front().offset);
 }

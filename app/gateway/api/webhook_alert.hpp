@@ -5,6 +5,7 @@
 //   - the source's latest signal for the product, sent under the same key (without a key: within the same minute), or
 //   - an earlier signal under the same key, if a signal under another key has followed. The alert is then a late retry.
 // Every other alert becomes a new signal, so "long, flat, long" under one key ends long.
+// If an alert names only its order's side, that side takes the place of the direction and the stop ratio.
 // An alert that names the previous position follows webhook_transition.hpp instead.
 #pragma once
 
@@ -26,6 +27,7 @@ struct WebhookAlert {
   std::string ratio_error{};
   std::optional<Direction> previous{};  // the chart's position before the order
   std::vector<std::string> remarks{};   // about fields that were ignored
+  std::optional<Side> side{};           // set if the new position is unknown. `direction` is then long for a buy, or else flat
 };
 
 // An alert with a previous position, as its signal's key records it.

@@ -36,7 +36,7 @@ std::vector<MetricFamilyOf> health_metrics(const NodeHealth& health) {
       family.samples.push_back({std::move(labels), value});
     };
     add(ok, hosted.problems.empty() ? 1 : 0);
-    if (hosted.clock == "live") add(prices, hosted.stale_products.empty() ? 1 : 0);
+    if (hosted.clock == "live") add(prices, hosted.stale_products.empty() && !is_status_unknown(hosted) ? 1 : 0);
     add(step, catch_up_number(hosted.catch_up));
     std::map<std::pair<std::string, std::string>, double> counts;
     for (const HealthProblem& problem : hosted.problems) ++counts[{problem.code, problem.severity}];

@@ -3,6 +3,7 @@
 
 #include <rapidcheck.h>
 
+#include "messages/codes.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;
@@ -85,6 +86,47 @@ TEST_CASE("A signal without subscribers or mark is received all the same") {
   const auto heard = only<SignalReceived>(rig.take(signal("s1", 0)));
   CHECK(heard.subscriptions.empty());
   CHECK(heard.mark == Price{});
+}
+
+TEST_CASE("A bare buy or sell closes the opposite position, and opens only a long that cannot be a cover") {
+  // b and s are sides, and L, F and S are positions. The outcome has the source's position after each, or ! for a refusal.
+  const std::vector<std::pair<std::string, std::string>> rows{{"bsbs", "LFLF"}, {"bbs", "LLF"},   {"sbsb", "!!!!"},
+                                                              {"bssb", "LF!!"}, {"Sbb", "SFL"},   {"Ssb", "S!F"},
+                                                              {"sFb", "!FL"},   {"sLsb", "!LFL"}, {"sSb", "!SF"}};
+  for (const auto& [words, expected] : rows) {
+    CAPTURE(words);
+    Rig rig;
+    rig.define_product();
+    rig.subscribe("ada-1");
+    const auto position = [&] { return last_signal_of(rig.state(), trend).value_or(Signal::Said{}).direction.value; };
+    const auto is_refused = [&](const SendSignal& sent) {
+      return std::ranges::any_of(rig.take(sent), [](const Event& event) { return get_if<CommandDenied>(&event.body); });
+    };
+    std::string outcome;
+    for (const char word : words) {
+      SendSignal sent = signal(std::to_string(outcome.size()).c_str(), word == 'b' || word == 'L' ? 1 : word == 'S' ? -1 : 0);
+      if (word == 'b' || word == 's') sent.side = word == 'b' ? Side::buy : Side::sell;
+      const int before = position();
+      const bool refused = is_refused(sent);
+      const int after = position();
+      outcome += refused ? '!' : "SFL"[after + 1];
+      CHECK((!refused || after == before));
+      CHECK(is_refused(sent) == refused);  // a retry
+      CHECK(position() == after);
+    }
+    CHECK(outcome == expected);
+  }
+}
+
+TEST_CASE("A bare buy covers a short despite a bad stop ratio, and a sale of an unknown product blocks nothing") {
+  Rig rig;
+  SendSignal sale = signal("s1", 0), cover = signal("s3", 1, Ratio::whole(2));
+  sale.side = Side::sell;
+  cover.side = Side::buy;
+  CHECK(only<CommandDenied>(rig.take(sale)).rule == Code::UNKNOWN_PRODUCT);
+  rig.define_product();
+  rig.take(signal("s2", -1));
+  CHECK(only<SignalReceived>(rig.take(cover)).direction == Direction{});
 }
 
 TEST_CASE("Changed terms leave a subscription where it is, and a name belongs to who had it first") {

@@ -264,7 +264,7 @@ TEST_CASE("A charting site's webhook alert becomes exactly one signal of its pro
   const std::string token = console.token("charts", Role::provider, "trend"), ada = console.token("ada", Role::operator_);
   console.catch_up(ada);
   const std::string alert =
-      R"({"token":")" + token + R"(","product":"BTC-USD","action":"sell","key":"bar-7","stop_loss_ratio":"0.02"})";
+      R"({"token":")" + token + R"(","product":"BTC-USD","action":"short","key":"bar-7","stop_loss_ratio":"0.02"})";
   CHECK(console.send_request("POST", "/v1/hooks/demo", "", alert).status == 200);
   CHECK(console.send_request("POST", "/v1/hooks/demo", "", alert).json().at("repeated").as_bool());
   CHECK(console.send_request("POST", "/v1/hooks/demo", "", R"({"token":")" + ada + R"(","product":"BTC-USD","action":"sell"})")

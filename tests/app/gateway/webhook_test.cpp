@@ -35,7 +35,12 @@ struct SignalHistory {
 TEST_CASE("An alert's direction is read in any letter case, and the market position takes precedence over the order's side") {
   const std::vector<std::pair<const char*, int>> rows{
       {R"("action":"BUY")", 1},
-      {R"("Action":" Sell ")", -1},
+      {R"("Action":" Sell ")", 0},
+      {R"("market_position":"sell")", 0},
+      {R"("action":"sell","prev_market_position":"flat")", 0},
+      {R"("action":"sell","prev_market_position":"long")", 0},
+      {R"("action":"buy","prev_market_position":"short")", 0},
+      {R"("action":"buy","prev_market_position":"flat")", 1},
       {R"("action":"Close","price":101.5,"comment":{"a":[1]})", 0},
       {R"("action":-1)", -1},
       {R"("action":1.0)", 1},
@@ -68,7 +73,7 @@ TEST_CASE("An unreadable stop ratio is noted, even if it is not JSON, and the re
     for (const std::string rest : {"}", R"(, "key":"k"})"}) {
       CAPTURE(ratio, rest);
       const WebhookAlert alert =
-          parse_alert(parse_signal_text((R"({"product":"P","action":"sell","stop_loss_ratio":)" + ratio).append(rest)));
+          parse_alert(parse_signal_text((R"({"product":"P","action":"short","stop_loss_ratio":)" + ratio).append(rest)));
       CHECK(alert.direction.value == -1);
       CHECK(alert.key.empty() == (rest == "}"));
       CHECK(alert.stop_loss_ratio == unreadable_stop_ratio);
@@ -121,6 +126,16 @@ TEST_CASE("A late retry of an earlier bar's alert is ignored, but an alert witho
   CHECK(history.send("", 1));
   history.now = history.now + 60 * ns_per_s;
   CHECK(history.send("", 1));
+}
+
+TEST_CASE("A repeated sell without a key is a duplicate, even if the minute has just ended") {
+  const WebhookAlert sale = alert_of(R"("action":"sell")");
+  const Time minute_end{1'700'000'040 * ns_per_s};
+  std::vector<SignalRow> history(1);
+  history[0].offset = 7;
+  history[0].key = key_for_alert(sale, {}, minute_end + -ns_per_s);
+  CHECK(key_for_alert(sale, history, minute_end + 4 * ns_per_s) == history[0].key);
+  CHECK(key_for_alert(sale, history, minute_end + 59 * ns_per_s) != history[0].key);
 }
 
 TEST_CASE("Long, flat and long again within one bar reach the account as three signals") {

@@ -26,6 +26,7 @@ void send_signal(World& world, Random& random) {
   signal.direction = {std::array<std::int8_t, 5>{1, 1, -1, -1, 0}[static_cast<std::size_t>(random.below(5))]};
   if (world.scenario().spot && random.chance(40)) signal.direction = {1};
   if (random.chance(92)) signal.stop_loss_ratio = random.chance(2) ? Ratio::whole(2) : some_stop_ratio(random);
+  if (!signal.stop_loss_ratio && signal.direction.value >= 0) signal.side = signal.direction.value > 0 ? Side::buy : Side::sell;
   if (random.chance(92)) refresh_price(world, signal.product);
   world.command(signal);
 }

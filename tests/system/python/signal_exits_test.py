@@ -5,7 +5,7 @@ import urllib.error
 import urllib.request
 
 from console_api_test import OPENER
-from statements_test import Account
+from statements_test import PRODUCTS, Account
 from support import free_port, main
 
 OUT_OF_RANGE = '"-0.02"', '"0"', '"1.5"'
@@ -20,7 +20,7 @@ def signal(direction, ratio):
 class Signals(Account):
     def setUp(self):
         super().setUp()
-        self.open()
+        self.open(PRODUCTS + "  - {product: QQQ, lot: 1, tick: 0.01, multiplier: 1}\n")
         self.write("bars.csv", "ts_utc,open,high,low,close,volume\n2024-01-02T09:00:00Z,100,100,100,100,1000000\n")
         self.play("--bars", "SPY=bars.csv")
         self.write("password", "correct horse battery staple")
@@ -130,6 +130,36 @@ class Signals(Account):
         self.assertIn("more than one position", self.alert("flat", "long")[1])
         self.assertEqual(self.directions(), [1, 0, 0])
         self.eventually(lambda: any("more than one position" in alert.get("text", "") for alert in self.events("system.alert")))
+
+    def side(self, word, product="SPY"):
+        """Sends the alert twice, and returns its status."""
+        body = json.dumps({"token": self.token, "product": product, "action": word, "key": self.bar, "stop_loss_ratio": 0.02})
+        first, retry = (self.request("hooks/demo", body)[0] for _ in range(2))
+        self.assertEqual(first, retry)
+        return first
+
+    def side_tasks(self):
+        status = json.loads(self.run_tally("status", "--json", "--data", "data").stdout)
+        return [task["subject"] for task in status["accounts"][0]["hosted"]["tasks"] if task["code"] == "SIDE_AMBIGUOUS"]
+
+    def test_a_bare_sell_opens_no_short_and_the_buy_that_may_cover_it_opens_no_long(self):
+        console = self.serve()
+        self.send("short")
+        self.assertEqual([self.side(word) for word in ("buy", "long", "sell", "buy", "sell")], [200] * 5)
+        self.assertEqual((self.directions(), self.side_tasks()), ([-1, 0, 1, 0, 1, 0], []))
+        self.assertEqual(self.side("buy", "QQQ"), 200)
+        self.bar += 1
+        self.assertEqual(self.side("sell"), 422)
+        for process in (console, self.node):
+            self.kill(process)
+        self.start_node("data")
+        self.serve()
+        self.bar += 1
+        self.assertEqual([self.side("buy"), self.side("sell", "QQQ"), self.side("buy", "QQQ")], [422, 200, 422])
+        self.assertEqual((self.directions()[6:], self.side_tasks()), ([1, 0, 0], ["chart"]))
+        self.assertIn("Add market_position", self.request("accounts/demo/deliveries")[1])
+        self.send("flat")
+        self.assertEqual((self.side("buy"), self.directions()[-1], self.side_tasks()), (200, 1, []))
 
     def test_a_reversal_signal_still_exits_when_disk_space_is_low(self):
         self.send("long", "--key", "first")

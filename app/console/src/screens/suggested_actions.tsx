@@ -135,6 +135,14 @@ const targets: Partial<Record<ActionKind, Target>> = {
   ACCEPT_ALL: late_entries(true),
   FLATTEN_SOURCE: strategy_page,
   SWITCH_ON: strategy_page,
+  SEND_FLAT: ({ close }, source, product) => {
+    const question = `Record that ${source} has no position in ${product}? Its next buy then opens a long position.`;
+    return confirmation('SEND_FLAT', question, { message: 'SendSignal', source, product, direction: 0 }, close);
+  },
+  CONFIRM_POSITIONS: ({ close }, subject) => {
+    const sends = { message: 'AlertAcknowledged', rule: 'SIGNALS_MAY_BE_LOST', subject };
+    return confirmation('CONFIRM_POSITIONS', `Does ${subject} still hold the positions that its followers hold?`, sends, close);
+  },
   RESUME: ({ close }) => <ResumeDialog close={close} />,
   RESET_PEAK: ({ close }) => <ResumeDialog close={close} />,
   RESUME_SCOPE: ({ close }, kind, name) => <ResumeDialog scope={{ kind, name }} close={close} />,
