@@ -11,8 +11,6 @@
 namespace tally {
 namespace {
 
-constexpr std::string_view order_id_alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
-
 std::string stop_prefix_of(Symbol account) {
   std::string prefix(stop_id_prefix);
   std::uint64_t hash = XXH3_64bits(account.text().data(), account.text().size());

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/broker_session/broker_session.hpp"
+#include "messages/stop_order_id.hpp"
 
 namespace tally {
 
@@ -85,6 +86,7 @@ class Draft {
       const auto place = known.lower_bound({order, execution, {}});
       return place != known.end() && place->order == order && place->execution == execution;
     };
+    if (is_leg_id(order.text()) && disputed({}, execution)) return true;  // earlier releases reported no id for an unknown leg
     return !execution.empty() && (among(state_.disputes) || among(disputed_));
   }
 

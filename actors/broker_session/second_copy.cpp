@@ -12,6 +12,15 @@ namespace {
 constexpr std::int64_t clocks_apart_ns = 60 * ns_per_s;  // the broker dates a fill, and this machine dates a report
 constexpr std::size_t inherited_orders_max = 4'096;      // besides those of the last report
 
+// A broker process that has lost its record reports a leg of our own under the leg's id. Earlier releases listed an unknown leg
+// under the broker's id.
+bool is_unknown_leg(const BrokerSessionState& state, const ExecutionReported& report) {
+  const std::string_view start = order_of_leg_id(report.order.text());
+  const auto is_its_order = [&](const auto& known) { return known.first.text().starts_with(start); };
+  return !start.empty() && std::ranges::none_of(state.open, is_its_order) && std::ranges::none_of(state.closed, is_its_order) &&
+         !state.copies.inherited.contains(ClientOrderId(report.venue_order.text().substr(0, ClientOrderId::length_max)));
+}
+
 }  // namespace
 
 // A journal without a generation has its venue in the same process, where no copy can reach it.
@@ -19,7 +28,8 @@ bool is_evidence(const BrokerSessionState& state, Symbol account, const Executio
   const CopyWatch& watch = state.copies;
   const ClientOrderId& id = report.order;
   if (state.generation == 0 || !watch.since || state.restored_since) return false;
-  if (!is_order_id(id.text()) || (is_stop_id(id.text()) && !is_stop_of(account, id))) return false;
+  if (is_stop_id(id.text()) && !is_stop_of(account, id)) return false;
+  if (!is_order_id(id.text()) && !is_unknown_leg(state, report)) return false;
   if (state.find(id) || state.orphan_stops.contains(id) || watch.inherited.contains(id)) return false;
   return report.type != ExecutionType::trade || report.at > std::max(*watch.since, state.forgotten_to) + clocks_apart_ns;
 }

@@ -182,6 +182,8 @@ void BrokerRecord::complete(Message& report, Time now) const {
 bool BrokerRecord::is_new_report(const Message& report) const {
   const auto is_new_trade = [&](const ExecutionReported& trade) {
     if (trade.type != ExecutionType::trade) return true;
+    // Earlier releases recorded no id for an unknown leg.
+    if (is_leg_id(trade.order.text()) && trades_.contains({ClientOrderId(), known_by(trade)})) return false;
     const auto tracked = trades_.find({trade.order, known_by(trade)});
     if (tracked != trades_.end() && tracked->second.restored && open_.contains(trade.order)) return true;
     if (tracked != trades_.end()) return !tracked->second.told_otherwise && !same_trade(tracked->second.report, trade);

@@ -10,6 +10,8 @@ namespace {
 // The ids of a copy with another generation.
 ClientOrderId order_of_copy(std::uint64_t number = 1) { return client_order_id(account, batch(number), 1, 99); }
 ClientOrderId stop_of_copy(Symbol name = account) { return client_order_id(name, {btc, BatchKind::stop, 1}, 1, 99); }
+// As a broker with client ids of 16 characters knows an order.
+ClientOrderId leg_of(const ClientOrderId& order) { return ClientOrderId("L" + std::string(order.text().substr(0, 12)) + "001"); }
 
 // A session that has reconciled, and has a resting stop and an open order.
 struct WatchingSession : Session {
@@ -61,6 +63,8 @@ TEST_CASE("An order of a second copy is found once, and is neither cancelled nor
   SECTION("An open order") { said = session.reconcile({order_of_copy(), order_of_copy(2)}); }
   SECTION("A listed fill") { said = session.reconcile({}, {session.fill_of(order_of_copy())}); }
   SECTION("A reported fill") { said = session.take(session.fill_of(order_of_copy())); }
+  SECTION("An open order with a short id") { said = session.reconcile({leg_of(order_of_copy())}); }
+  SECTION("A fill with a short id") { said = session.take(session.fill_of(leg_of(order_of_copy()))); }
   SECTION("A fill with a fee in kind") {
     TradeReported reported;
     reported.trade = session.fill_of(order_of_copy());
@@ -112,9 +116,24 @@ TEST_CASE("An order that another copy need not have sent since the last restore 
     session.reconcile({}, {session.fill_of(session.open)});
     session.reconcile({session.open}, {session.fill_of(session.open)});
   }
+  SECTION("Its own order under a short id, from a broker process that has lost its record") {
+    session.reconcile({leg_of(session.open)}, {session.fill_of(leg_of(session.open))});
+  }
+  SECTION("An inherited order that was listed under the broker's id before an upgrade") {
+    session.start(2);
+    session.reconcile({ClientOrderId("8841")});
+    session.now = session.now + ns_per_day;
+    ExecutionReported fill = session.fill_of(leg_of(order_of_copy()));
+    fill.venue_order = VenueOrderId("8841");
+    session.take(fill);
+  }
+  SECTION("A fill that was reported without its short id before an upgrade") {
+    session.take(session.fill_of({}));
+    CHECK_FALSE(has<ReportMismatched>(session.take(session.fill_of(leg_of(order_of_copy())))));
+  }
   SECTION("Manual orders, and another account's stop") {
     const ClientOrderId manual("T-by-hand-123456789012345");
-    session.reconcile({manual, stop_of_copy(Symbol("other"))}, {session.fill_of(manual)});
+    session.reconcile({manual, ClientOrderId("LT-by-hand-12001"), stop_of_copy(Symbol("other"))}, {session.fill_of(manual)});
   }
   SECTION("Orders from before the first report, which fill or are listed later") {
     session.start(2);

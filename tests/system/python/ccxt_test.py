@@ -7,6 +7,7 @@ import datetime
 import itertools
 import json
 import os
+import shutil
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -151,6 +152,22 @@ class CcxtTest(AccountTest):
         self.assert_equity_is_the_exchanges_cash()
         self.check_books()
         self.assert_keys_are_secret()
+
+    def test_an_order_of_a_second_copy_is_found_although_its_client_id_is_short(self):
+        def restart(change_directory):
+            for process in (self.node, self.host):
+                self.kill(process)
+            for name in ("data", "broker"):
+                change_directory(self.folder / name, self.folder / f"{name}.copy")
+            self.start_host()
+            self.node = self.start_node("data", "--profile", "profile.yaml")
+
+        self.go_live(in_turn(["okx", "coinbase", "kraken"], 3)[-1], SPOT, ann=40000)
+        restart(lambda own, copy: subprocess.run(["cp", "-a", own, copy], check=True))
+        self.await_clean_books()
+        self.assertLess(len(self.order_for("ann", "long")["client_id"]), 25)
+        restart(lambda own, copy: (shutil.rmtree(own), copy.rename(own)))
+        self.eventually(lambda: "second copy" in self.run_tally("status", "--data", "data").stdout)
 
     def test_binance_spot_survives_a_kill_and_a_lost_response(self):
         self.spot_round_trip("binance", held="0.999")
