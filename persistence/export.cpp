@@ -17,7 +17,6 @@
 #include "persistence/line_file.hpp"
 #include "persistence/sha256.hpp"
 #include "persistence/staged_directory.hpp"
-#include "persistence/written_file.hpp"
 
 namespace tally {
 namespace {
@@ -258,25 +257,20 @@ ExportReport export_journal(const Journal& journal, const fs::path& out, Compres
 
 EntryPtr entry_of_export_line(std::string_view line) { return parse_line(line).entry; }
 
-Offset export_entries(const Journal& journal, Symbol shard, Offset from, Offset to, const fs::path& file) {
+ExportedEntries export_entries(const Journal& journal, Symbol shard, Offset from, Offset to) {
   constexpr std::size_t text_bytes_max = std::size_t{16} << 20;
-  LineWriter lines(file);
+  std::string text;
   Offset last = from - 1;
-  for (std::size_t bytes = 0; last < to && bytes < text_bytes_max;) {
+  while (last < to && text.size() < text_bytes_max) {
     const Offset first = last + 1;
     last = std::min<Offset>(to, last + import_piece);
-    for_each_entry(journal, shard, first, last, [&](const Entry& entry) {
-      const std::string line = entry_line(entry, to_json(entry, shard));
-      bytes += line.size();
-      lines.line(line);
-    });
+    for_each_entry(journal, shard, first, last, [&](const Entry& entry) { text += entry_line(entry, to_json(entry, shard)) + '\n'; });
   }
-  lines.close();
-  sync_written_file(file);
+  ExportedEntries exported{zstd_frame_of(text), last};
   Offset next = from;
-  read_lines(file, [&](std::string_view line) { next += entry_of_export_line(line)->offset == next ? 1 : 0; });
-  if (next != last + 1) throw JournalError(file.string() + " lacks entry " + std::to_string(next) + ". Run `tally journal verify`");
-  return last;
+  read_zstd_lines(exported.frame, [&](std::string_view line) { next += entry_of_export_line(line)->offset == next ? 1 : 0; });
+  if (next != last + 1) throw JournalError("cannot export entry " + std::to_string(next) + ". Run `tally journal verify`");
+  return exported;
 }
 
 ExportReport import_journal(const fs::path& from, Journal& into) {

@@ -28,9 +28,13 @@ enum class Compression { none, zstd };
 // Committed entries only. Throws JournalError where `out` exists, std::system_error where it cannot be written.
 ExportReport export_journal(const Journal& journal, const std::filesystem::path& out, Compression compression);
 
-// Writes a piece of entries.jsonl to a new file, and checks that an import can read it. The piece ends at `to`, or after about
-// 16 MiB of text. Returns its last offset. Consecutive pieces can be concatenated, also if they are compressed.
-Offset export_entries(const Journal& journal, Symbol shard, Offset from, Offset to, const std::filesystem::path& file);
+struct ExportedEntries {
+  std::string frame{};  // of zstd. Consecutive ones can be concatenated
+  Offset last = 0;
+};
+
+// A piece of entries.jsonl.zst, which was checked to be readable by an import. It ends at `to`, or after about 16 MiB of text.
+ExportedEntries export_entries(const Journal& journal, Symbol shard, Offset from, Offset to);
 
 // Reads one line of entries.jsonl. Throws std::exception if it is damaged.
 EntryPtr entry_of_export_line(std::string_view line);

@@ -12,6 +12,7 @@ namespace tally {
 namespace {
 
 constexpr std::size_t buffer_size = 64 << 10;
+constexpr const char* in_memory = "entries.jsonl.zst";  // for the messages
 
 bool is_zstd(const std::filesystem::path& file) { return file.extension() == ".zst"; }
 
@@ -70,8 +71,9 @@ void LineWriter::close() {
   state_->file = OpenFile();  // on a cloud drive, a file can be read only after it was closed
 }
 
-void read_lines(const std::filesystem::path& path, const std::function<void(std::string_view)>& visit) {
-  const OpenFile file(path, O_RDONLY);
+// `read` fills a buffer, and returns 0 at the end. `path` names the source and its format.
+static void read_lines_from(const std::function<std::size_t(std::span<char>)>& read, const std::filesystem::path& path,
+                            const std::function<void(std::string_view)>& visit) {
   const std::unique_ptr<ZSTD_DCtx, FreeContext> context(is_zstd(path) ? ZSTD_createDCtx() : nullptr);
   std::string raw(buffer_size, '\0');
   std::string unpacked(ZSTD_DStreamOutSize(), '\0');
@@ -85,7 +87,7 @@ void read_lines(const std::filesystem::path& path, const std::function<void(std:
   };
   std::size_t open_frame = 0;
   while (true) {
-    const std::size_t size = file.read(raw);
+    const std::size_t size = read(raw);
     if (size == 0) break;
     if (!context) {
       take({raw.data(), size});
@@ -104,6 +106,28 @@ void read_lines(const std::filesystem::path& path, const std::function<void(std:
       "export it again");
   if (!rest.empty()) throw std::runtime_error(path.string() + ": the file is truncated (incomplete last line). Copy or export "
       "it again");
+}
+
+void read_lines(const std::filesystem::path& path, const std::function<void(std::string_view)>& visit) {
+  const OpenFile file(path, O_RDONLY);
+  read_lines_from([&](std::span<char> to) { return file.read(to); }, path, visit);
+}
+
+std::string zstd_frame_of(std::string_view text) {
+  const std::unique_ptr<ZSTD_CCtx, FreeContext> context(ZSTD_createCCtx());
+  must(ZSTD_CCtx_setParameter(context.get(), ZSTD_c_checksumFlag, 1), in_memory);
+  std::string frame(ZSTD_compressBound(text.size()), '\0');
+  frame.resize(must(ZSTD_compress2(context.get(), frame.data(), frame.size(), text.data(), text.size()), in_memory));
+  return frame;
+}
+
+void read_zstd_lines(std::string_view frames, const std::function<void(std::string_view)>& visit) {
+  const auto read = [&](std::span<char> to) {
+    const std::size_t size = frames.copy(to.data(), to.size());
+    frames.remove_prefix(size);
+    return size;
+  };
+  read_lines_from(read, in_memory, visit);
 }
 
 }  // namespace tally

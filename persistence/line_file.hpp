@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace tally {
@@ -26,5 +27,9 @@ class LineWriter {
 
 // Calls visit(line) for each, without its newline. Throws std::system_error, or std::runtime_error for damaged zstd.
 void read_lines(const std::filesystem::path& file, const std::function<void(std::string_view)>& visit);
+
+// The same for text that must not reach a disk. The frame has a checksum.
+std::string zstd_frame_of(std::string_view text);
+void read_zstd_lines(std::string_view frames, const std::function<void(std::string_view)>& visit);
 
 }  // namespace tally

@@ -142,7 +142,7 @@ void Reconciliation::evolve(State& state, const VenueStateReported& report) {
   state.restore->orders.clear();
   for (const ExecutionReported& open : report.open_orders) {
     const std::string_view id = open.order.text();
-    const bool is_of_a_node = id.size() == order_id_length && id.starts_with('T');
+    const bool is_of_a_node = (id.size() == order_id_length && id.starts_with('T')) || is_leg_id(id);
     if (is_of_a_node && !is_stop_id(id) && !open.product.empty() && !state.orders.contains(open.order))
       state.restore->orders.push_back(
           {0, open.order, open.product, open.side == Side::buy ? open.leaves_quantity : -open.leaves_quantity});

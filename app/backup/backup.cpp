@@ -12,6 +12,8 @@
 #include "app/backtest/config/config_broker.hpp"
 #include "app/backup/backup_copy.hpp"
 #include "app/backup/backup_folder.hpp"
+#include "app/backup/incremental_backup.hpp"
+#include "app/backup/omitted_secrets.hpp"
 #include "app/backup/summed_files.hpp"
 #include "app/notify/alert_reader.hpp"
 #include "node/core/shard_names.hpp"
@@ -175,6 +177,24 @@ BackupReport verified(const fs::path& journal, const Committed& at_least) {
   return report;
 }
 
+BackupReport write_full_backup(const DataDirectory& data, const fs::path& to) {
+  SummedFiles files;
+  const auto take = [&](const fs::path& file) {
+    if (fs::exists(file)) files.write(to, file.lexically_relative(data.path), content_to_back_up(data, file, {}));
+  };
+  take(cursors_file(data));   // before the log: what a consumer has done with is in it
+  const Committed committed = has_room_to_flush(data.journal()) ? copy_checkpoint(data, to, files) : copy_in_place(data, to, files);
+  std::vector<Symbol> shards;
+  for (const auto& [shard, offset] : committed) shards.push_back(shard);
+  for (const fs::path& file : files_beside_journal(data, shards)) take(file);
+  BackupReport report = verified(to / log_name, committed);
+  files.write(to, BackupNote::file_name, backup_note_text({wall_clock(), committed, backup_folder_of(data)}));
+  files.write_list(to);
+  report.files = files.count();
+  report.bytes = files.bytes();
+  return report;
+}
+
 // They tell a restored node which parts of a profile are edits.
 fs::path baselines_in_backup(const DataDirectory& data, Symbol account) {
   return ConfigDirectory(data, account).profile_baselines().lexically_relative(fs::absolute(data.path));
@@ -197,13 +217,14 @@ void move_in(const DataDirectory& restored, const DataDirectory& data) {
 }
 
 // Copies a backup's directory, and checks each file.
-SummedFiles unpack_files(const fs::path& from, const Sums& sums, const DataDirectory& restored) {
+SummedFiles unpack_files(const fs::path& from, const Sums& sums, const DataDirectory& restored, const RecoveryKey& key) {
   require_room(from, restored.path, files_in(from), 0);
   SummedFiles files;
   for (const auto& [name, sum] : sums) {
     const fs::path part(name);
     const fs::path place = *part.begin() == log_name ? "journal" / part.lexically_relative(log_name) : part;
-    if (files.copy(from / part, restored.path, place) != sum)
+    if (sum != (key.empty() ? files.copy(from / part, restored.path, place)
+                            : files.write(restored.path, place, key.decrypt(name, read_file(from / part)))))
       throw CommandFailed(exit_differs, from.string() + " is damaged: " + name + " does not match its checksum. Restore from "
                           "another backup.");
   }
@@ -211,21 +232,23 @@ SummedFiles unpack_files(const fs::path& from, const Sums& sums, const DataDirec
 }
 
 BackupReport unpack_full(const fs::path& from, const Sums& sums, const DataDirectory& restored) {
-  const SummedFiles files = unpack_files(from, sums, restored);
-  const fs::path note = restored.path / BackupNote::file_name;
-  const Committed committed = backup_note_in(read_file(note)).committed;
-  fs::remove(note);
+  const SummedFiles files = unpack_files(from, sums, restored, {});
+  const BackupNote note = backup_note_in(read_file(restored.path / BackupNote::file_name));
+  fs::remove(restored.path / BackupNote::file_name);
+  set_backup_folder(restored, note.folder.value_or(""));
   Committed kept;
-  for (const replication::RecoveredShard& shard : replication::found_copy(restored.journal(), committed))
+  for (const replication::RecoveredShard& shard : replication::found_copy(restored.journal(), note.committed))
     kept[shard.shard] = shard.end;
   return {verified(restored.journal(), kept).shards, files.count(), files.bytes()};
 }
 
 BackupReport unpack_incremental(const BackupCopy& copy, const Sums& sums, const DataDirectory& restored) {
   constexpr std::uint64_t growth_max = 8;   // the export, and the uncompressed write-ahead log
-  const SummedFiles files = unpack_files(copy.directory(), sums, restored);
+  const SummedFiles files = unpack_files(copy.directory(), sums, restored, copy.key);
   fs::remove(restored.path / BackupNote::file_name);
+  set_backup_folder(restored, copy.note.folder.value_or(fs::canonical(copy.series).parent_path()));
   BackupReport report{{}, files.count(), files.bytes(), copy.name() + " of " + iso_time(copy.note.at)};
+  report.copy += copy.key.empty() ? ", not encrypted" : ", encrypted";
   for (const auto& [shard, end] : copy.note.committed)
     for (const ExportPiece& piece : copy.pieces(shard)) {
       ++report.files;
@@ -248,6 +271,10 @@ std::vector<fs::path> files_beside_journal(const DataDirectory& data, const std:
   return files;
 }
 
+std::string content_to_back_up(const DataDirectory& data, const fs::path& file, const RecoveryKey& key) {
+  return key.empty() && file == user_log_file(data) ? without_secrets(read_file(file)) : read_file(file);
+}
+
 void require_backup_room(const DataDirectory& data, const fs::path& where) {
   require_free_bytes(where, 0, on_one_disk(where, data.path) ? reserve_of(data) : 0);
 }
@@ -257,32 +284,19 @@ BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
   return refused_where_full([&] {
     const OpenFile only = only_backup(data);
     StagedDirectory staged(to);
-    SummedFiles files;
-    const auto take = [&](const fs::path& file) {
-      if (fs::exists(file)) files.copy(file, staged.path(), file.lexically_relative(data.path));
-    };
-    take(cursors_file(data));   // before the log: what a consumer has done with is in it
-    const Committed committed = has_room_to_flush(data.journal()) ? copy_checkpoint(data, staged.path(), files)
-                                                                  : copy_in_place(data, staged.path(), files);
-    std::vector<Symbol> shards;
-    for (const auto& [shard, offset] : committed) shards.push_back(shard);
-    for (const fs::path& file : files_beside_journal(data, shards)) take(file);
-    BackupReport report = verified(staged.path() / log_name, committed);
-    files.write(staged.path(), BackupNote::file_name, backup_note_text({wall_clock(), committed}));
-    files.write_list(staged.path());
+    const BackupReport report = recovery_key_of(data).empty() ? write_full_backup(data, staged.path())
+                                                              : write_backup_copy(data, staged.path(), wall_clock(), [] {});
     staged.commit();
     write_backup_record(data, {}, {wall_clock(), is_lost_with_machine(data, to)});
-    report.files = files.count();
-    report.bytes = files.bytes();
     return report;
   });
 }
 
-BackupReport restore_backup(const fs::path& from, const DataDirectory& data, const std::string& copy_name) {
+BackupReport restore_backup(const fs::path& from, const DataDirectory& data, const std::string& copy_name, const RecoveryKey& key) {
   return refused_where_full([&] {
     std::optional<BackupCopy> copy;
-    if (!copy_name.empty() || !backup_series_in(from).empty()) copy = chosen_copy(from, copy_name);
-    const Sums sums = listed_sums(copy ? copy->directory() : from);
+    if (!copy_name.empty() || !backup_series_in(from).empty()) copy = chosen_copy(from, copy_name, key);
+    const Sums sums = copy ? listed_sums(copy->directory(), copy->key) : listed_sums(from);
     // The service's directory cannot be replaced, and neither can a mount point.
     const bool in_place = fs::is_directory(data.path) && is_unused(data);
     if (const auto service = service_data_directory(); service && service->path == data.path && !in_place)
@@ -295,6 +309,7 @@ BackupReport restore_backup(const fs::path& from, const DataDirectory& data, con
       skip_restored_alerts(restored, shard.name, shard.end);
       if (is_account_shard(shard.name)) write_served_time(restored, shard.name, served_before_restore);
     }
+    set_recovery_key(restored, key);
     if (in_place) move_in(restored, data);
     else staged.commit();
     return report;

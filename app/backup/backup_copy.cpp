@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
+#include <set>
 
 #include "app/backup/summed_files.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_text.hpp"
+#include "messages/utf8.hpp"
 #include "node/account/bundle/bundle.hpp"
 #include "node/config/data_directory.hpp"
 #include "node/core/failure.hpp"
@@ -29,17 +31,33 @@ namespace json = boost::json;
 
 constexpr int backup_format = 1;
 
+// Empty if the file is missing or damaged.
+std::string text_in_copy(const BackupCopy& copy, const std::string& name) try {
+  return copy.read(name);
+} catch (const std::runtime_error&) {
+  return {};
+}
+
 // The other files are checked by a restore.
 void read_copy_note(BackupCopy& copy) {
-  const std::string text = read_if_there(copy.directory() / BackupNote::file_name).value_or("");
-  const std::string sums = read_if_there(copy.directory() / SummedFiles::list_name).value_or("");
-  copy.is_damaged = sums.find(SummedFiles::line_of(BackupNote::file_name, content_hash(text))) == std::string::npos;
+  const std::string text = text_in_copy(copy, BackupNote::file_name), sums = text_in_copy(copy, SummedFiles::list_name);
+  copy.is_damaged = !sums.contains(SummedFiles::line_of(BackupNote::file_name, content_hash(text)));
   if (!copy.is_damaged) copy.note = backup_note_in(text);
+}
+
+// A series has at most one key. Several files are read, so that a damaged one does not make the right key look wrong.
+std::set<std::string> key_ids_of_series(const fs::path& series) {
+  std::set<std::string> ids;
+  for (const std::uint64_t number : copy_numbers_in(series))
+    for (const char* name : {BackupNote::file_name, SummedFiles::list_name})
+      ids.insert(recovery_key_id_in(read_if_there(BackupCopy{series, number}.directory() / name).value_or("")));
+  ids.erase("");
+  return ids;
 }
 
 Damaged damaged_copy(const BackupCopy& copy, const fs::path& file, CopyCheck& check) {
   std::string advice = "Every copy beside it is damaged too, so use another backup";
-  for (const BackupCopy& other : copies_of_series(copy.series))
+  for (const BackupCopy& other : copies_of_series(copy.series, copy.key))
     if (check.can_restore(other)) advice = "Try --copy " + other.name() + ", of " + iso_time(other.note.at);
   return Damaged{
       fmt::format("the copy {} is damaged: {} is missing or does not match its checksum. {}. If the account still "
@@ -57,7 +75,7 @@ void join_export_pieces(const BackupCopy& copy, Symbol shard, const fs::path& to
   LineWriter joined(to);
   for (const ExportPiece& piece : exported.pieces) {
     Offset offset = piece.first;
-    read_lines(piece.file, [&](std::string_view line) {
+    read_zstd_lines(piece.content(), [&](std::string_view line) {
       if (offset > written && offset <= end) joined.line(line);
       ++offset;
     });
@@ -97,8 +115,9 @@ void drop_superseded(std::vector<BackupCopy>& newest) {
 std::string backup_note_text(const BackupNote& note) {
   json::object shards;
   for (const auto& [shard, offset] : note.committed) shards[shard.text()] = offset;
-  return json::serialize(json::object{{"format", backup_format}, {"at", iso_time(note.at)}, {"committed", std::move(shards)}}) +
-         '\n';
+  json::object fields{{"format", backup_format}, {"at", iso_time(note.at)}, {"committed", std::move(shards)}};
+  if (note.folder) fields["folder"] = as_utf8(*note.folder);
+  return json::serialize(fields) + '\n';
 }
 
 BackupNote backup_note_in(const std::string& text) {
@@ -108,6 +127,7 @@ BackupNote backup_note_in(const std::string& text) {
   BackupNote note{time_of_iso(parsed.at("at").as_string())};
   for (const auto& [shard, offset] : parsed.at("committed").as_object())
     note.committed[Symbol(shard)] = offset.to_number<Offset>();
+  if (const json::value* folder = parsed.as_object().if_contains("folder")) note.folder.emplace(folder->as_string());
   return note;
 }
 
@@ -119,24 +139,26 @@ std::string BackupCopy::accounts() const {
   std::string text;
   for (const auto& [shard, end] : note.committed)
     if (is_account_shard(shard)) text += fmt::format("{}{} ({} entries)", text.empty() ? "" : ", ", shard.text(), end);
-  return is_damaged ? "DAMAGED" : text;
+  return is_locked ? "NEEDS ITS RECOVERY KEY" : is_damaged ? "DAMAGED" : text;
 }
 
 fs::path BackupCopy::directory() const { return series / fmt::format("{:08}", number); }
 
+std::string BackupCopy::read(const std::string& name) const { return key.decrypt(name, read_file(directory() / name)); }
+
 fs::path BackupCopy::export_of(Symbol shard) const { return series / backup_export_name / directory_name(shard); }
 
-fs::path BackupCopy::spare_export_of(Symbol shard) const { return series / "spare" / directory_name(shard); }
+fs::path BackupCopy::spare_export_of(Symbol shard) const { return series / backup_spare_name / directory_name(shard); }
 
 std::vector<ExportPiece> BackupCopy::pieces(Symbol shard) const {
-  std::vector<ExportPiece> all = export_pieces_in(export_of(shard)).needed;
+  std::vector<ExportPiece> all = export_pieces_in(export_of(shard), key).needed;
   std::erase_if(all, [&](const ExportPiece& piece) { return piece.first > note.committed.at(shard); });
   return all;
 }
 
 CopyCheck::Export CopyCheck::export_of(const BackupCopy& copy, Symbol shard) {
   std::vector<ExportPiece> all = copy.pieces(shard);
-  std::ranges::move(export_pieces_in(copy.spare_export_of(shard)).needed, std::back_inserter(all));
+  std::ranges::move(export_pieces_in(copy.spare_export_of(shard), copy.key).needed, std::back_inserter(all));
   const Offset end = copy.note.committed.at(shard);
   Export found;
   for (Offset next = 1; next <= end; next = found.pieces.back().last + 1) {
@@ -147,7 +169,7 @@ CopyCheck::Export CopyCheck::export_of(const BackupCopy& copy, Symbol shard) {
     });
     if (intact == all.end()) {
       const auto damaged = std::ranges::find_if(all, holds_next);
-      found.damaged = (damaged == all.end() ? export_piece(copy.export_of(shard), next, end) : *damaged).file;
+      found.damaged = (damaged == all.end() ? export_piece(copy.export_of(shard), next, end, copy.key) : *damaged).file;
       break;
     }
     found.pieces.push_back(*intact);
@@ -156,9 +178,9 @@ CopyCheck::Export CopyCheck::export_of(const BackupCopy& copy, Symbol shard) {
 }
 
 bool CopyCheck::can_restore(const BackupCopy& copy) try {
-  const auto matches = [&](const auto& file) { return content_hash(read_file(copy.directory() / file.first)) == file.second; };
+  const auto matches = [&](const auto& file) { return content_hash(copy.read(file.first)) == file.second; };
   const auto is_complete = [&](const auto& shard) { return export_of(copy, shard.first).damaged.empty(); };
-  return !copy.is_damaged && std::ranges::all_of(listed_sums(copy.directory()), matches) &&
+  return !copy.is_damaged && std::ranges::all_of(listed_sums(copy.directory(), copy.key), matches) &&
          std::ranges::all_of(copy.note.committed, is_complete);
 } catch (const std::runtime_error&) {
   return false;
@@ -196,18 +218,32 @@ std::vector<std::uint64_t> copy_numbers_in(const fs::path& series) {
   return numbers;
 }
 
-std::vector<BackupCopy> copies_of_series(const fs::path& series) {
+std::vector<BackupCopy> copies_of_series(const fs::path& series, const RecoveryKey& key) {
+  const std::set<std::string> key_ids = key_ids_of_series(series);
+  const bool fits = key_ids.contains(key.id());
+  BackupCopy copy{.series = series, .is_locked = !key_ids.empty() && !fits, .key = fits ? key : RecoveryKey()};
   std::vector<BackupCopy> copies;
-  for (const std::uint64_t number : copy_numbers_in(series))
-    if (const BackupCopy copy{series, number}; fs::exists(copy.directory() / SummedFiles::list_name))
-      read_copy_note(copies.emplace_back(copy));
+  for (const std::uint64_t number : copy_numbers_in(series)) {
+    copy.number = number;
+    if (fs::exists(copy.directory() / SummedFiles::list_name)) read_copy_note(copies.emplace_back(copy));
+  }
   return copies;
 }
 
-BackupCopy chosen_copy(const fs::path& folder, const std::string& name) {
+bool needs_another_key(const fs::path& series, const RecoveryKey& key) {
+  return std::ranges::any_of(copies_of_series(series, key), &BackupCopy::is_locked);
+}
+
+void refuse_recovery_key(const RecoveryKey& key) {
+  throw BadRequest(key.empty() ? "the backup is encrypted. Pass its recovery key with --recovery-key-file FILE."
+                               : "wrong recovery key: the backup was encrypted with another one. Use the key that was shown or "
+                                 "saved when its node's backups were set up.");
+}
+
+BackupCopy chosen_copy(const fs::path& folder, const std::string& name, const RecoveryKey& key) {
   std::vector<BackupCopy> found;
   for (const fs::path& series : backup_series_in(folder)) {
-    const std::vector<BackupCopy> copies = copies_of_series(series);
+    const std::vector<BackupCopy> copies = copies_of_series(series, key);
     const auto is_chosen = [&](const BackupCopy& copy) {
       if (!name.empty()) return copy.name() == name;
       return fs::canonical(folder).parent_path() == series ? fs::equivalent(folder, copy.directory()) : &copy == &copies.back();
@@ -217,13 +253,18 @@ BackupCopy chosen_copy(const fs::path& folder, const std::string& name) {
   if (found.empty())
     throw NotFound(name.empty() ? "no complete backup in " + folder.string() + ". Check --from."
                                 : "no copy '" + name + "' in " + folder.string() + ". --list shows their names.");
+  // A copy that cannot be read may be the newest, so it is never passed over in silence.
+  const auto locked = std::ranges::count_if(found, &BackupCopy::is_locked);
+  if (locked == std::ssize(found) || (locked > 0 && key.empty())) refuse_recovery_key(key);
   drop_superseded(found);
   if (found.size() > 1) {
     std::string choices;
     for (const BackupCopy& copy : found)
       choices +=
           fmt::format("\n  --copy {}  {}  {}", copy.name(), copy.is_damaged ? "" : iso_time(copy.note.at), copy.accounts());
-    throw BadRequest(folder.string() + " holds different books, such as two accounts or a trial restore. Choose one:" + choices);
+    throw BadRequest(
+        folder.string() +
+        " holds different books, such as two accounts or a trial restore, or uses several keys. Choose one:" + choices);
   }
   if (CopyCheck check; found.front().is_damaged)
     throw damaged_copy(found.front(), found.front().directory() / BackupNote::file_name, check);

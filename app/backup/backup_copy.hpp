@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "app/backup/export_pieces.hpp"
@@ -14,6 +15,7 @@ namespace tally {
 
 inline constexpr const char* backup_series_prefix = "tallystick-";
 inline constexpr const char* backup_export_name = "export";
+inline constexpr const char* backup_spare_name = "spare";
 
 // The file backup.json, which every full backup and every copy has.
 struct BackupNote {
@@ -21,6 +23,7 @@ struct BackupNote {
 
   Time at{};
   std::map<Symbol, Offset> committed{};
+  std::optional<std::string> folder{};  // of the node's automatic backups, or empty. Absent if the copy is in that folder
 };
 
 std::string backup_note_text(const BackupNote& note);
@@ -31,10 +34,13 @@ struct BackupCopy {
   std::uint64_t number = 0;  // orders the copies of a series, whatever the clock said
   BackupNote note{};
   bool is_damaged = false;  // its note is unknown
+  bool is_locked = false;   // it is encrypted with a key that was not given. It then counts as damaged too
+  RecoveryKey key{};        // empty if it is plain or locked
 
   std::string name() const;  // as `tally restore --copy` takes it
   std::string accounts() const;
   std::filesystem::path directory() const;
+  std::string read(const std::string& name) const;  // a file of its directory, decrypted
   std::filesystem::path export_of(Symbol shard) const;
   std::filesystem::path spare_export_of(Symbol shard) const;
   // The pieces that hold its entries. The last one may hold later entries too.
@@ -60,11 +66,15 @@ class CopyCheck {
 std::vector<std::filesystem::path> backup_series_in(const std::filesystem::path& folder);
 // The numbers of a series' directories, in order. They include copies that are not complete.
 std::vector<std::uint64_t> copy_numbers_in(const std::filesystem::path& series);
-std::vector<BackupCopy> copies_of_series(const std::filesystem::path& series);  // the complete ones, the oldest first
+// The complete ones, the oldest first. A plain series ignores the key.
+std::vector<BackupCopy> copies_of_series(const std::filesystem::path& series, const RecoveryKey& key = {});
+bool needs_another_key(const std::filesystem::path& series, const RecoveryKey& key);
+// Throws BadRequest, with the remedy for a missing or a wrong key.
+[[noreturn]] void refuse_recovery_key(const RecoveryKey& key);
 
 // The copy of this name, or the newest if `name` is empty. Time does not decide between series, because a trial restore of an
 // old copy makes newer copies of worse books. Throws NotFound, Damaged, or BadRequest if the user must choose.
-BackupCopy chosen_copy(const std::filesystem::path& folder, const std::string& name);
+BackupCopy chosen_copy(const std::filesystem::path& folder, const std::string& name, const RecoveryKey& key = {});
 
 // Gives a data directory the copy's journal, with a new identity. Throws Damaged.
 void import_copy(const BackupCopy& copy, const std::filesystem::path& directory);

@@ -36,19 +36,15 @@ BackupRecord backup_record_in(const fs::path& file) {
   return record;
 }
 
-bool is_within_folder(const fs::path& path, const fs::path& folder) {
-  return (path / "").string().starts_with((folder / "").string());
-}
-
 fs::path mount_area_of(const fs::path& folder) {
   for (const char* area : {"/media", "/run/media", "/mnt"})
-    if (is_within_folder(folder, area)) return area;
+    if ((folder / "").string().starts_with(area + std::string("/"))) return area;
   return {};
 }
 
 void refuse_unsafe_backup_folder(const DataDirectory& data, const fs::path& folder) {
   const fs::path real = fs::weakly_canonical(folder), area = mount_area_of(real);
-  if (is_within_folder(real, fs::weakly_canonical(fs::absolute(data.path))))
+  if (is_within_folder(real, data.path))
     throw BadRequest(folder.string() +
                      " is inside the data directory, and would be lost with it. Choose a folder on another disk.");
   fs::path existing = real;
@@ -103,15 +99,24 @@ bool is_lost_with_machine(const DataDirectory& data, const fs::path& folder) {
          (::statfs(folder.c_str(), &disk) == 0 && disk.f_type == TMPFS_MAGIC);
 }
 
+bool is_within_folder(const fs::path& path, const fs::path& folder) {
+  const auto resolved = [](const fs::path& any) { return (fs::weakly_canonical(fs::absolute(any)) / "").string(); };
+  return resolved(path).starts_with(resolved(folder));
+}
+
 bool on_one_disk(const fs::path& a, const fs::path& b) {
   struct stat left {
   }, right{};
   return ::stat(a.c_str(), &left) == 0 && ::stat(b.c_str(), &right) == 0 && left.st_dev == right.st_dev;
 }
 
-fs::path prepare_backup_folder(const DataDirectory& data, const std::string& typed) try {
+fs::path typed_backup_path(const std::string& typed) {
   const char* const home = std::getenv("HOME");
-  fs::path folder = fs::absolute(typed.starts_with("~/") && home ? home + typed.substr(1) : typed).lexically_normal();
+  return fs::absolute(typed.starts_with("~/") && home ? home + typed.substr(1) : typed).lexically_normal();
+}
+
+fs::path prepare_backup_folder(const DataDirectory& data, const std::string& typed) try {
+  fs::path folder = typed_backup_path(typed);
   refuse_unsafe_backup_folder(data, folder);
   create_durable_directories(folder);
   if (::access(folder.c_str(), W_OK) != 0) throw std::system_error(errno, std::generic_category());
@@ -127,8 +132,17 @@ fs::path first_backup_series(const DataDirectory& data, const fs::path& folder) 
   return folder / fmt::format("{}{:016x}", backup_series_prefix, replication::node_identity(data.journal()));
 }
 
+std::vector<fs::path> own_backup_series(const DataDirectory& data, const fs::path& folder) {
+  const std::string first = first_backup_series(data, folder).filename();
+  std::vector<fs::path> own;
+  for (const fs::directory_entry& inside : fs::directory_iterator(folder))
+    if (inside.path().filename().string().starts_with(first) && inside.is_directory()) own.push_back(inside.path());
+  std::ranges::sort(own);
+  return own;
+}
+
 bool lacks_earlier_copies(const DataDirectory& data, const fs::path& folder) {
-  return read_backup_record(data, folder).at != Time{} && !fs::exists(first_backup_series(data, folder));
+  return read_backup_record(data, folder).at != Time{} && own_backup_series(data, folder).empty();
 }
 
 void require_backup_disk(const DataDirectory& data, const fs::path& folder) {

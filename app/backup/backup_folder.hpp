@@ -1,7 +1,6 @@
 // A node's backup folder: the setting, its checks, and the record of the last backup there.
 //
-// The setting is not in the profile, because it names a disk of one machine. So neither a cluster's other nodes nor a trial
-// restore inherit it.
+// The setting is not in the profile, because it names a disk of one machine. So a cluster's other nodes do not inherit it.
 #pragma once
 
 #include <system_error>
@@ -31,10 +30,15 @@ void set_backup_folder(const DataDirectory& data, const std::string& folder);
 // Whether the folder is on the account's or the system's disk, or in memory.
 bool is_lost_with_machine(const DataDirectory& data, const std::filesystem::path& folder);
 bool on_one_disk(const std::filesystem::path& a, const std::filesystem::path& b);
+bool is_within_folder(const std::filesystem::path& path, const std::filesystem::path& folder);
 
+// An absolute path, with ~ expanded, because no shell reads the answer to a prompt.
+std::filesystem::path typed_backup_path(const std::string& typed);
 // Creates and checks a folder that the user typed. Returns its absolute path.
 std::filesystem::path prepare_backup_folder(const DataDirectory& data, const std::string& typed);
 std::filesystem::path first_backup_series(const DataDirectory& data, const std::filesystem::path& folder);
+// The series that this node has written, with any key or none, in the order of their names.
+std::vector<std::filesystem::path> own_backup_series(const DataDirectory& data, const std::filesystem::path& folder);
 bool lacks_earlier_copies(const DataDirectory& data, const std::filesystem::path& folder);
 // Throws if the folder is missing, or looks like the mount point of an unplugged disk.
 void require_backup_disk(const DataDirectory& data, const std::filesystem::path& folder);

@@ -39,10 +39,11 @@ const std::string& SummedFiles::copy(const fs::path& from, const fs::path& direc
   return sums_[name] = to_hex(sum.finish());
 }
 
-void SummedFiles::write(const fs::path& directory, const std::string& name, const std::string& text) {
-  write_file_atomically(directory / name, text);
-  sums_[name] = to_hex(sha256(std::as_bytes(std::span(text))));
+const std::string& SummedFiles::write(const fs::path& directory, const std::string& name, const std::string& text) {
+  fs::create_directories((directory / name).parent_path());
+  write_private_file_atomically(directory / name, text);
   bytes_ += text.size();
+  return sums_[name] = to_hex(sha256(std::as_bytes(std::span(text))));
 }
 
 void SummedFiles::write_list(const fs::path& directory) const {
@@ -51,14 +52,14 @@ void SummedFiles::write_list(const fs::path& directory) const {
   write_file_atomically(directory / list_name, text);
 }
 
-std::map<std::string, std::string> listed_sums(const fs::path& directory) {
+std::map<std::string, std::string> listed_sums(const fs::path& directory, const RecoveryKey& key) {
   const fs::path list = directory / SummedFiles::list_name;
   if (!fs::exists(list))
     throw CommandFailed(exit_not_found,
                         "no complete backup in " + directory.string() + ": " + SummedFiles::list_name + " is missing. Check "
                         "--from.");
   std::map<std::string, std::string> sums;
-  std::istringstream lines(read_file(list));
+  std::istringstream lines(key.decrypt(SummedFiles::list_name, read_file(list)));
   for (std::string line; std::getline(lines, line);) {
     if (line.size() <= sum_digits + 2) throw CommandFailed(exit_differs, list.string() + " is damaged. Restore from another "
                                                            "backup.");

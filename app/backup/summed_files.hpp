@@ -5,6 +5,8 @@
 #include <map>
 #include <string>
 
+#include "node/storage/recovery_key.hpp"
+
 namespace tally {
 
 class SummedFiles {
@@ -14,7 +16,7 @@ class SummedFiles {
 
   // Copies `from` to `directory`/`name`, synced, and answers its sum. Throws std::system_error.
   const std::string& copy(const std::filesystem::path& from, const std::filesystem::path& directory, const std::string& name);
-  void write(const std::filesystem::path& directory, const std::string& name, const std::string& text);
+  const std::string& write(const std::filesystem::path& directory, const std::string& name, const std::string& text);
   // The list itself, of all that was copied and written; to be written last.
   void write_list(const std::filesystem::path& directory) const;
 
@@ -28,6 +30,6 @@ class SummedFiles {
 
 // What the list of `directory` says, by name. Throws CommandFailed: exit_not_found without a list; exit_differs where it cannot
 // be read, or does not name exactly the files that are there.
-std::map<std::string, std::string> listed_sums(const std::filesystem::path& directory);
+std::map<std::string, std::string> listed_sums(const std::filesystem::path& directory, const RecoveryKey& key = {});
 
 }  // namespace tally

@@ -8,6 +8,7 @@
 #include "node/core/failure.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/core/worker_supervision.hpp"
+#include "node/storage/recovery_key.hpp"
 #include "node/storage/users/user_log.hpp"
 #include "persistence/rocksdb_journal.hpp"
 
@@ -81,11 +82,13 @@ bool AutomaticBackups::step(const Journal& journal, const std::vector<Symbol>& a
   for (const Symbol account : accounts)  // with a folder, a missing backup is a problem instead
     if (!job_ && std::abs(wall_clock() - last.at) >= backup_overdue_ns && !is_stored_on_other_nodes(journal, account))
       overdue.emplace(account.text());
+  const bool has_key = std::filesystem::exists(recovery_key_file(data_));
 
   lock.lock();
   requests_started_ = requests;
   overdue_ = std::move(overdue);
-  row_ = BackupHealth{"", folder, last.at.ns, last.same_disk, is_running, last.failure};
+  row_ = BackupHealth{"", folder, last.at.ns, last.same_disk, is_running, last.failure, has_key};
+  unencrypted_ = job_ && !has_key ? accounts : std::vector<Symbol>();
   if (accounts.empty()) row_.reset();
   return is_running;
 }
@@ -103,6 +106,12 @@ void AutomaticBackups::report_to(NodeHealth& health) const {
   BackupHealth& row = health.backups.emplace_back(row_.value_or(BackupHealth{}));
   row.node = health.node;
   row.running = row.running || is_requested;
+  const std::string on_node = health.cluster.empty() ? "" : " of node " + health.node;
+  for (const Symbol account : unencrypted_)
+    health.tasks.push_back(
+        problem_of(Code::BACKUP_UNENCRYPTED,
+                   "The backups" + on_node + " are not encrypted, so anyone who has their folder can read the books.",
+                   std::string(account.text())));
   for (AccountHealth& account : health.accounts)
     if (overdue_.contains(account.account) && (account.hosted.mode == "real" || account.hosted.mode == "dry_run"))
       account.hosted.tasks.push_back(

@@ -40,7 +40,8 @@ class AutomaticBackups {
   mutable std::mutex mutex_;  // guards the rest
   std::uint64_t requests_ = 0, requests_started_ = 0;
   std::optional<BackupHealth> row_;
-  std::set<std::string> overdue_;  // accounts with neither a replica nor a recent backup
+  std::set<std::string> overdue_;    // accounts with neither a replica nor a recent backup
+  std::vector<Symbol> unencrypted_;  // accounts whose automatic backups are plain
 };
 
 }  // namespace tally

@@ -9,7 +9,6 @@
 
 #include "actors/investor/investor.hpp"
 #include "app/backtest/config/plan_file.hpp"
-#include "app/backup/backup_folder.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/commands/operations/config_commands.hpp"
 #include "app/commands/investors/opening_import.hpp"
@@ -385,8 +384,7 @@ class AccountSetup {
   // A command line that gives every other answer is not asked.
   void ask_for_backups() const {
     const bool asks = asks_details() && has_asked_question() && is_person_typing();
-    if (const std::string folder = ask_for_backup_folder(data_, answers_.backup, asks); !folder.empty())
-      set_backup_folder({draft_.path()}, folder);
+    tally::ask_for_backups(data_, {draft_.path()}, answers_.backup, asks);
   }
 
   void ask_for_reinvestment() {

@@ -4,6 +4,7 @@
 #include "app/commands/command_line.hpp"
 #include "app/setup/account_plan.hpp"
 #include "app/setup/alert_setup.hpp"
+#include "app/setup/backup_question.hpp"
 #include "app/setup/protection_setup.hpp"
 
 namespace tally {
@@ -20,7 +21,7 @@ struct SetupAnswers {
   ProtectionAnswers protection{};
   bool fractional = false;
   std::string plan_file{};
-  std::string backup{};
+  BackupAnswers backup{};
   bool reinvest = false;
 };
 

@@ -235,8 +235,9 @@ struct BackupHealth {
   bool same_disk = false;  // as the data directory
   bool running = false;
   std::string failure{};
+  bool encrypted = false;  // the node has a recovery key
 };
-BOOST_DESCRIBE_STRUCT(BackupHealth, (), (node, folder, at, same_disk, running, failure))
+BOOST_DESCRIBE_STRUCT(BackupHealth, (), (node, folder, at, same_disk, running, failure, encrypted))
 
 struct NodeHealth {
   std::string node;

@@ -50,7 +50,7 @@ struct ClusterArguments {
   bool all = false;
   bool witness = false;
   AlertAnswers alerts;
-  std::string backup;
+  BackupAnswers backup;
 };
 
 ClusterSettings first_settings(const DataDirectory& data, const ClusterArguments& arguments) {
@@ -153,8 +153,7 @@ void set_up_joined_node(const CommandLine& line, const ClusterArguments& argumen
   try {
     // A released script may have a terminal, and answers every earlier question by an option.
     const bool is_scripted = arguments.alerts.phone && arguments.alerts.dead_mans_switch;
-    const std::string folder = ask_for_backup_folder(data, arguments.backup, may_ask && !is_scripted && backup_folder_of(data).empty());
-    if (!folder.empty()) set_backup_folder(data, folder);
+    ask_for_backups(data, data, arguments.backup, may_ask && !is_scripted && backup_folder_of(data).empty());
   } catch (const CommandFailed& error) {
     throw CommandFailed(error.code, std::string("this node has joined, but its backups are not set up: ") + error.what() +
                                         "\nStart tallyd, and run `tally backup --automatic FOLDER` here.");
@@ -172,7 +171,7 @@ void join_by_token(const CommandLine& line, const ClusterArguments& arguments) {
 }
 
 void join(const CommandLine& line, const ClusterArguments& arguments) {
-  if (arguments.witness && !arguments.backup.empty())
+  if (arguments.witness && !arguments.backup.folder.empty())
     throw CommandFailed(exit_usage, "a witness makes no backups. Omit --backup, and set a folder on another node.");
   if (!arguments.token.empty()) return join_by_token(line, arguments);
   if (arguments.name.empty() || arguments.listen.empty() || arguments.via.empty() || arguments.keys)
@@ -446,8 +445,9 @@ void add_cluster_commands(Command& app, CommandLine& line) {
                           "found in a sibling data directory)");
   join_command.add_flag("--witness", arguments->witness,
                         "Join as a witness, which votes and stores the log but hosts no accounts");
-  join_command.add_option("--backup", arguments->backup,
+  join_command.add_option("--backup", arguments->backup.folder,
                           "Folder for this node's automatic backups, on another disk (default: a prompt, or none in a script)");
+  join_command.add_option(recovery_key_option, arguments->backup.key_file, recovery_key_help);
   add_alert_options(join_command, arguments->alerts);
   join_command.callback([&line, arguments] { join(line, *arguments); });
 

@@ -128,7 +128,8 @@ void add_init_command(Command app, CommandLine& line) {
   command.add_option("--guarantor", answers->protection.guarantor,
                      "Investor who bears another's shortfall first (default: none)");
   command.add_option("--by", line.by, "Operator who gives these standing instructions (default: $USER)");
-  command.add_option("--backup", answers->backup, "Folder for automatic backups, on another disk (default: none)");
+  command.add_option("--backup", answers->backup.folder, "Folder for automatic backups, on another disk (default: none)");
+  command.add_option(recovery_key_option, answers->backup.key_file, recovery_key_help);
   add_alert_options(command, answers->alerts);
   command.add_option("--account", answers->account, "Name of the account").shows_default();
   command.add_option("--data", line.where.data, "Data directory to create (default: data)");

@@ -92,7 +92,8 @@ void print_backup_status(const NodeHealth& health) {
   for (const BackupHealth& row : health.backups)
     rows.push_back((health.cluster.empty() ? "" : row.node + ": ") + backup_age_text(row.at) +
                    (row.folder.empty() ? ", not automatic" : ", to " + row.folder) +
-                   (row.same_disk ? " (not on a separate disk)" : "") + (row.failure.empty() ? "" : ", FAILING"));
+                   (row.same_disk ? " (not on a separate disk)" : "") + (row.encrypted ? ", encrypted" : "") +
+                   (row.failure.empty() ? "" : ", FAILING"));
   print_status_rows("Backup", rows);
 }
 

@@ -20,7 +20,7 @@ async function send_from_list(page, hasText) {
 }
 
 export function task_tests(world) {
-  test('An operator sees the last backup, and makes another', limit, async () => {
+  test('An operator sees the last backup, makes another, and encrypts them', limit, async () => {
     const folder = `${world.folder}/disk`;
     world.tally('backup', '--automatic', folder);
     const page = await world.page('ada');
@@ -29,6 +29,16 @@ export function task_tests(world) {
     const before = newest();
     await press(page, 'Back up now');
     await eventually(() => (newest() === before ? before : ''), 'a new copy');
+    await press(page, 'Encrypt…');
+    const key = await page.getByLabel('Recovery key', { exact: true }).inputValue();
+    await page.getByLabel('Enter the key').fill(key.slice(1));
+    await page.getByLabel('Enter the key').press('Enter');
+    await page.getByText('mistyped').waitFor();
+    await page.getByLabel('Enter the key').fill(key);
+    await page.getByLabel('Enter the key').press('Enter');
+    await page.getByText(/ago.* Encrypted\./).waitFor();
+    world.tally('backup');
+    assert.ok(world.json('restore', '--from', folder, '--list').every((copy) => copy.encrypted));
     world.tally('backup', '--automatic', 'none');
   });
 
@@ -130,6 +140,22 @@ export function task_tests(world) {
     await page.getByText('Your answers are remembered.').waitFor();
     await page.locator('dialog [role=status] > button.main').click();
     assert.ok(world.json('investor', 'payer').some(({ payer, investor }) => payer === 'Ann Lee' && !investor));
+  });
+
+  test('A new investor whose name resembles an existing one needs a second confirmation', limit, async () => {
+    world.tally('investor', 'deposit', 'marianne', '1');
+    const exists = () => world.json('investor', 'list').some(({ investor }) => investor === 'mariane');
+    const page = await world.page('ada');
+    await visit(page, 'investors');
+    await press(page, 'Add investor…');
+    await fill(page.locator('dialog'), { Name: 'Mariane', Amount: '1' });
+    await press(page, 'Review…');
+    await press(page, 'Confirm deposit');
+    await page.getByText(/resembles the existing/).waitFor();
+    assert.equal(exists(), false);
+    await press(page, 'It is correct');
+    await page.locator('dialog [role=status] > button.main').waitFor();
+    assert.equal(exists(), true);
   });
 
   test('A duplicate deposit needs a second confirmation, and a later payout links to its supplement', limit, async () => {

@@ -29,6 +29,8 @@ const std::map<std::string, const char*>& chosen_operation_ids() {
       {"GET ~/trades/open", "listOpenTrades"},
       {"GET ~/transfers/policy", "getTransferPolicy"},
       {"POST ~/backups", "startBackup"},
+      {"POST ~/backups/encryption", "encryptBackups"},
+      {"POST ~/backups/key", "createRecoveryKey"},
       {"POST ~/actors/{kind}/{key}/crash", "crashActor"},
       {"POST ~/broker/confirmation", "confirmBroker"},
       {"POST ~/broker/mode", "setBrokerMode"},

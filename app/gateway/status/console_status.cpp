@@ -174,7 +174,7 @@ ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who) {
   status.backups.emplace();
   for (const BackupHealth& row : node.health->backups)
     status.backups->push_back(
-        {row.node, !row.folder.empty(), time_if_known(row.at), row.same_disk, row.running, !row.failure.empty()});
+        {row.node, !row.folder.empty(), time_if_known(row.at), row.same_disk, row.running, !row.failure.empty(), row.encrypted});
   return status;
 }
 

@@ -67,8 +67,9 @@ struct BackupStatus {
   bool same_disk = false;
   bool running = false;
   bool failing = false;
+  bool encrypted = false;
 };
-BOOST_DESCRIBE_STRUCT(BackupStatus, (), (node, automatic, at, same_disk, running, failing))
+BOOST_DESCRIBE_STRUCT(BackupStatus, (), (node, automatic, at, same_disk, running, failing, encrypted))
 
 struct ConsoleStatus {
   std::string node;

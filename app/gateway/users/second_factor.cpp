@@ -30,6 +30,7 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
   if (code.empty()) throw CodeRequired("enter the code from your authenticator app, or a recovery code");
   std::string id;
   int failures = 0;
+  bool lacks_key = false;  // after the restore of an unencrypted backup
   commit(new_record(AuditEvent::login_failed, name, ""), name, [&](const UserDirectory& users, UserRecord& record) {
     const std::optional<SecondFactor>& factor = existing_user(users, name).second_factor;
     if (!factor) throw AuthenticationFailed("the second factor was removed by another request. Log in again");
@@ -37,7 +38,9 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
     record.address = address;
     record.extension.checked_factor = id = factor->id;
     const std::string hash = hash_of_typed_code(code);
-    if (const auto step = totp_step_of(factor->secrets.totp_key, code, record.at); step && *step > factor->last_step) {
+    lacks_key = factor->secrets.totp_key.empty();
+    const auto step = lacks_key ? std::nullopt : totp_step_of(factor->secrets.totp_key, code, record.at);
+    if (step && *step > factor->last_step) {
       record.event = AuditEvent::session_used;
       record.extension.totp_step = step;
     } else if (std::ranges::count(factor->secrets.recovery_hashes, hash) > 0) {
@@ -55,6 +58,10 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
                 std::to_string(failures) + " logins of user " + name +
                     " had the right password and an incorrect code. If that was someone else, reset the password and revoke the "
                     "user's API tokens");
+  if (lacks_key)
+    throw AuthenticationFailed(
+        "your app's codes no longer work, because the account was restored from a backup without their key. Enter an unused "
+        "recovery code, and then replace your second factor. If you have none, ask an operator to reset it");
   throw AuthenticationFailed("the code is incorrect or was already used. Enter the next code from your app, or a recovery code");
 }
 

@@ -107,7 +107,7 @@ UserLog::Contents UserLog::refresh() {
   if (!damage_.empty())
     throw Damaged(file.string() + " is invalid, so all logins are disabled: " + damage_ +
                   ". Move it away. A cluster node then gets the users from the other nodes. Otherwise, copy the file from a "
-                  "backup, or add the users again with tally user add");
+                  "restored backup, or add the users again with tally user add");
   return contents_;
 }
 

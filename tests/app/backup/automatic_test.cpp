@@ -2,9 +2,11 @@
 #include <fstream>
 #include <thread>
 
+#include "app/backup/backup_folder.hpp"
 #include "app/backup/incremental_backup.hpp"
 #include "app/service/automatic_backups.hpp"
 #include "files/time_text.hpp"
+#include "messages/hex.hpp"
 #include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/rocksdb_journal.hpp"
@@ -20,6 +22,11 @@ Time backup_day(std::int64_t day) { return time_of_iso("2026-01-01T08:00:00Z") +
 
 struct BackedUpJournal {
   BackedUpJournal() { fs::create_directories(folder); }
+
+  void encrypt() { set_recovery_key(data, key = RecoveryKey::generate()); }
+  void encrypt_or_not() {
+    if (GENERATE(false, true)) encrypt();
+  }
 
   void grow(const DataDirectory& directory, int count) {
     RocksDbOptions options;
@@ -41,13 +48,15 @@ struct BackedUpJournal {
   }
   Offset restored_end(const std::string& copy = "") const {
     fs::remove_all(other.path);
-    return restore_backup(folder, other, copy).shards.at(0).end;
+    return restore_backup(folder, other, copy, key).shards.at(0).end;
   }
-  ExportPieces pieces() const { return export_pieces_in(chosen_copy(folder, "").export_of(Symbol("demo"))); }
+  BackupCopy newest() const { return chosen_copy(folder, "", key); }
+  ExportPieces pieces() const { return export_pieces_in(newest().export_of(Symbol("demo")), key); }
 
   TemporaryDirectory root;
   DataDirectory data{root.path() / "data"}, other{root.path() / "other"};
   fs::path folder = root.path() / "disk";
+  RecoveryKey key;
   int written = 0;
 };
 
@@ -145,9 +154,10 @@ TEST_CASE_METHOD(BackedUpJournal, "A copy writes only the recent changes, and ev
 }
 
 TEST_CASE_METHOD(BackedUpJournal, "Small pieces are merged, and a copy that ends inside a merged piece restores") {
+  encrypt_or_not();
   grow(data, 5);
   back_up(data);
-  const std::string oldest = chosen_copy(folder, "").name();
+  const std::string oldest = newest().name();
   const ExportPiece small = pieces().needed.at(0);
   const std::string content = read_file(small.file);
   for (int copy = 0; copy < 20 && fs::exists(small.file); ++copy) {
@@ -163,20 +173,22 @@ TEST_CASE_METHOD(BackedUpJournal, "Small pieces are merged, and a copy that ends
 }
 
 TEST_CASE_METHOD(BackedUpJournal, "A damaged copy is refused, and the next backup repairs it") {
+  encrypt_or_not();
   for (const int day : {0, 1, 2}) {
     grow(data, 5);
     back_up(data, day);
   }
-  const BackupCopy copy = chosen_copy(folder, "");
+  const BackupCopy copy = newest();
   const std::size_t at = GENERATE(1U, 2U, 3U);
   const fs::path file = at == 3 ? copy.directory() / "backup.json" : pieces().needed.at(at).file;
   SECTION("It is changed") { write_file_atomically(file, read_file(file).replace(20, 2, "??")); }
+  SECTION("It is truncated") { fs::resize_file(file, fs::file_size(file) - 1); }
   SECTION("It is empty") { fs::resize_file(file, 0); }
   SECTION("It is missing") { fs::remove(file); }
   write_file_atomically(copy.series / "new.zst", "left by a crash");
   fs::create_directories(copy.series / "00000004");
   write_file_atomically(copy.series / "00000004/backup.json.new", "left by a crash");
-  const std::string spared = copies_of_series(copy.series).at(at == 1 ? 0 : 1).name();
+  const std::string spared = copies_of_series(copy.series, key).at(at == 1 ? 0 : 1).name();
   CHECK_THROWS_WITH(restored_end(), ContainsSubstring("Try --copy " + spared));
   CHECK_FALSE(fs::exists(other.path));
   CHECK(restored_end(spared) == (at == 1 ? 5 : 10));
@@ -185,6 +197,7 @@ TEST_CASE_METHOD(BackedUpJournal, "A damaged copy is refused, and the next backu
 }
 
 TEST_CASE_METHOD(BackedUpJournal, "One damaged file spoils at most one monthly copy, and the check finds every spoiled copy") {
+  encrypt_or_not();
   grow(data, 5);
   write_file_atomically(data.path / "broker-terms.yaml", std::string(100, '#'));
   for (const int day : {0, 31, 32}) {
@@ -209,7 +222,7 @@ TEST_CASE_METHOD(BackedUpJournal, "One damaged file spoils at most one monthly c
     };
     flip_bit();
     int monthly_spoiled = 0;
-    for (const BackupCopy& copy : copies_of_series(series)) {
+    for (const BackupCopy& copy : copies_of_series(series, key)) {
       const bool is_valid = !copy.is_damaged && restores(copy);
       CHECK(CopyCheck().can_restore(copy) == is_valid);
       monthly_spoiled += !is_valid && copy.number <= 2 ? 1 : 0;
@@ -253,4 +266,64 @@ TEST_CASE_METHOD(BackedUpJournal, "The copies of a node that continues the newes
   grow(other, 1);
   back_up(other, -1);
   CHECK(restored_end() == 6);
+}
+
+TEST_CASE("A recovery key is read in any letter case and spacing, and a mistyped one is refused") {
+  const RecoveryKey key("0123-4567-89AB-CDEF-0123-4567-89AB-CDEF-D5AD");
+  CHECK(RecoveryKey(" 0123 4567 89ab cdef 0123456789abcdefd5ad\r\n") == key);
+  CHECK(RecoveryKey::generate() != RecoveryKey::generate());
+  for (std::size_t at = 0; at < key.text().size(); ++at) CHECK_THROWS_AS(RecoveryKey(key.text().replace(at, 1, "G")), BadRequest);
+  CHECK_THROWS_AS(RecoveryKey(""), BadRequest);
+}
+
+TEST_CASE("A file in the documented format decrypts, but not under another name or after any change") {
+  const RecoveryKey key("0123-4567-89AB-CDEF-0123-4567-89AB-CDEF-D5AD");
+  const auto bytes = *from_hex("070707070707070707070707fd96ec48f9f5564ec0ede70be1b9c3dbcde79c6bad");  // from Node.js
+  const std::string stored =
+      "tallystick-encrypted 1 ad499940" + std::string(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+  CHECK(key.decrypt("profile.yaml", stored) == "books");
+  CHECK(key.encrypt("profile.yaml", "books") != key.encrypt("profile.yaml", "books"));
+  CHECK_THROWS_AS(key.decrypt("cursors.json", stored), Damaged);
+  for (std::size_t at = 0; at < stored.size(); ++at) {
+    CHECK_THROWS_AS(key.decrypt("profile.yaml", stored.substr(0, at)), Damaged);
+    CHECK_THROWS_AS(key.decrypt("profile.yaml", std::string(stored).replace(at, 1, 1, static_cast<char>(stored[at] ^ 1))),
+                    Damaged);
+  }
+}
+
+TEST_CASE_METHOD(BackedUpJournal, "A new key encrypts the earlier copies too, and nothing plain is written at any moment") {
+  for (const int day : {0, 31}) {
+    grow(data, 5);
+    back_up(data, day);
+  }
+  const fs::path plain = newest().series;
+  const auto check_files = [&] {
+    for (const fs::directory_entry& file : fs::recursive_directory_iterator(folder))
+      if (file.is_regular_file() && !is_within_folder(file, plain)) CHECK(recovery_key_id_in(read_file(file)) == key.id());
+  };
+  encrypt();
+  grow(data, 5);
+  CHECK_THROWS_AS(add_backup_copy(data, folder, backup_day(32), [] { throw TryAgain("unplugged"); }), TryAgain);
+  CHECK(restored_end() == 10);
+  add_backup_copy(data, folder, backup_day(32), check_files);
+  CHECK_FALSE(fs::exists(plain));
+  std::vector<Offset> ends;
+  for (const BackupCopy& copy : copies_of_series(newest().series, key)) ends.push_back(restored_end(copy.name()));
+  CHECK(ends == std::vector<Offset>{5, 10, 15});
+  CHECK(recovery_key_of(other) == key);
+  CHECK(backup_folder_of(other) == folder);
+}
+
+TEST_CASE_METHOD(BackedUpJournal, "An old key never restores older books in silence, and a damaged key makes no plain copy") {
+  encrypt();
+  grow(data, 5);
+  back_up(data);
+  const std::string older = newest().name();
+  set_recovery_key(data, RecoveryKey::generate());
+  grow(data, 5);
+  back_up(data);
+  CHECK_THROWS_WITH(restored_end(), ContainsSubstring("NEEDS ITS RECOVERY KEY"));
+  CHECK(restored_end(older) == 5);
+  write_file_atomically(recovery_key_file(data), "");
+  CHECK_THROWS_AS(back_up(data), Damaged);
 }

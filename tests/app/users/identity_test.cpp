@@ -3,6 +3,8 @@
 #include <future>
 #include <set>
 
+#include "app/backup/omitted_secrets.hpp"
+#include "app/gateway/proxy/proxy_settings.hpp"
 #include "app/gateway/users/totp.hpp"
 #include "app/gateway/users/users.hpp"
 #include "persistence/atomic_file.hpp"
@@ -97,6 +99,25 @@ TEST_CASE_METHOD(Identities, "A login with a second factor needs a current code,
   CHECK_THROWS_AS(users.disable_second_factor(own, {old_password, recovery.at(2), peer}), AuthenticationFailed);
   users.disable_second_factor(own, {old_password, replaced.at(0), peer});
   CHECK_NOTHROW(log_in("ann"));
+}
+
+TEST_CASE_METHOD(Identities, "A plain backup lacks the secrets, and its users are neither locked out nor let in without a code") {
+  const std::vector<std::string> recovery_codes = enrol(log_in("ada"));
+  record_proxy_settings(users, {"https://fund.example", "the proxy's secret", "its certificate", "its private key"}, "test");
+  const std::string log = read_file(user_log_file(data)), copy = without_secrets(log);
+  for (const char* secret : {rfc_key, "the proxy's secret", "its private key"}) {
+    CHECK(log.contains(secret));
+    CHECK_FALSE(
+        (copy + without_secrets(log + "torn " + secret) + without_secrets(log + "bad " + secret + '\n')).contains(secret));
+  }
+  write_private_file_atomically(user_log_file(data), copy);
+  CHECK_THAT(steps_for_omitted_secrets(data), ContainsSubstring("keys of ada.") && ContainsSubstring("https://fund.example"));
+  wait(60);
+  CHECK_THROWS_AS(log_in("ada"), CodeRequired);
+  CHECK_THROWS_WITH(log_in("ada", code()), ContainsSubstring("recovery code, and then replace"));
+  users.enable_second_factor(log_in("ada", recovery_codes[0]), {old_password, recovery_codes[1], peer}, rfc_key, code());
+  wait(60);
+  CHECK(log_in("ada", code()).name == "ada");
 }
 
 TEST_CASE_METHOD(Identities, "Five incorrect codes pause the login, also after a restart and from another address") {

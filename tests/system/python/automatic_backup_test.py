@@ -9,14 +9,16 @@ import subprocess
 from pathlib import Path
 
 from service_rig import ServiceTest
-from support import TALLY, main
+from setup_support import Shell
+from support import TALLY, contents, main
 
 CLONE_NEWNS = 0x20000
 
 
 class AutomaticBackups(ServiceTest):
     def tasks(self) -> list[str]:
-        return [task["code"] for task in self.ask("health")["accounts"][0]["hosted"]["tasks"]]
+        health = self.ask("health")
+        return [task["code"] for task in health["accounts"][0]["hosted"]["tasks"] + health["tasks"]]
 
     def test_a_lost_disk_is_a_problem_until_it_returns_and_its_copy_restores_the_account(self) -> None:
         self.use_real_money()
@@ -27,6 +29,10 @@ class AutomaticBackups(ServiceTest):
         self.assertIn("--automatic", self.ask("backup")["error"])
         self.assertIn("verified", self.do("backup --automatic disk"))
         self.assertNotIn("NO_BACKUP", self.tasks())
+        self.assertIn("anyone who has their folder can read the books", self.attempt("status").stdout)
+        self.assertIn("BACKUP_UNENCRYPTED", self.tasks())
+        self.assertIn(", encrypted", self.do("backup --recovery-key-file key.txt"))
+        self.assertNotIn("BACKUP_UNENCRYPTED", self.tasks())
         self.assertRegex(self.attempt("status").stdout, "Backup .*/disk .not on a separate disk")
 
         disk = self.folder / "disk"
@@ -44,14 +50,46 @@ class AutomaticBackups(ServiceTest):
         self.assertEqual({file.stat().st_mode & 0o077 for file in disk.rglob("*")}, {0})
 
         self.lose("a")
-        first = json.loads(self.tally("restore", "--from=disk", "--list", "--json"))[0]["copy"]
-        self.assertIn(first, self.tally("restore", "--from=disk", "--verify", "--copy", first))
-        self.tally("restore", "--from=disk", "--data=b")
+        restore = ("restore", "--from=disk", "--recovery-key-file=key.txt")
+        first = json.loads(self.tally(*restore, "--list", "--json"))[0]["copy"]
+        self.assertIn(first, self.tally(*restore, "--verify", "--copy", first))
+        self.tally(*restore, "--data=b")
         self.assertIn("bob", self.tally("statement", "--data=b"))
         self.install("b")
         self.boot("b")
         self.eventually(lambda: self.problems("CONFIRMATION_NEEDED"))
-        self.assertIn("no backup folder", self.attempt("backup").stderr)
+        self.eventually(lambda: len(list(disk.glob("tallystick-*/0*1/SHA256SUMS"))) == 2)  # the restored node's first copy
+        self.assertTrue(all(copy["encrypted"] for copy in json.loads(self.tally(*restore, "--list", "--json"))))
+        key = (self.folder / "key.txt").read_text().strip()
+        spellings = (key.encode(), key.replace("-", "").lower()[:32].encode())
+        holders = {file.name for file in self.folder.rglob("*") if file.is_file() and any(map(contents(file).count, spellings))}
+        self.assertEqual(holders, {"key.txt", "recovery.key"})
+
+    def test_a_person_must_confirm_the_key_and_only_that_key_opens_the_copies(self) -> None:
+        self.tally("init", "--yes", "--no-console", "--recovery-key-file=other.txt", "--data=other")
+        self.tally("init", "--yes", "--no-console")
+        self.tally("investor", "deposit", "bob", 5)
+        shell = Shell(self)
+        shell.enter("tally backup --automatic disk")
+        shell.expect("Type the key")
+        [key] = re.findall(r"(?:\w{4}-){8}\w{4}", shell.screen)
+        self.assertIn("no backup folder", self.run_tally("backup").stderr)
+        shell.answer(("save it to", ""), ("required", key[1:]), ("mistyped", "disk/key.txt"), ("kept apart", key.lower()))
+        shell.expect_exit(0)
+        self.tally("backup", "--to=full")
+        self.tally("restore", "--from=disk", "--verify")
+        for file in [*self.folder.glob("disk/**/*"), *self.folder.glob("full/**/*")]:
+            self.assertTrue(file.is_dir() or file.read_bytes().startswith(b"tallystick-encrypted"), file)
+
+        self.write("typo.txt", key[::-1])
+        for option, cause in (((), "is encrypted"), (("--recovery-key-file=other.txt",), "wrong recovery key"),
+                              (("--recovery-key-file=typo.txt",), "mistyped"), (("--recovery-key-file", key), "cannot read")):
+            self.assertIn(cause, self.run_tally("restore", "--from=disk", "--data=new", *option).stderr)
+        shell.enter("tally restore --from full --data new")
+        shell.answer(("Recovery key", "./other.txt"), ("wrong recovery key", key))
+        shell.expect(f"backups continue to {self.folder.resolve()}/disk.")
+        shell.expect_exit(0)
+        self.assertIn("bob", self.tally("statement", "--data=new"))
 
     def test_the_list_marks_the_copies_that_a_damaged_file_has_spoiled(self) -> None:
         self.tally("init", "--yes", "--no-console", "--backup", "disk")
@@ -156,8 +194,10 @@ class AutomaticBackups(ServiceTest):
         for number, backup in enumerate((share / "full", share / "second", share)):
             self.tally("restore", "--from", backup, f"--data=new{number}")
             self.assertIn("bob", self.tally("statement", f"--data=new{number}"))
+        back_up("--recovery-key-file=key.txt", faults=limits)
+        self.tally("restore", "--from", share, "--verify")
 
-        series = os.open(piece.parents[2], os.O_RDONLY)
+        series = os.open(max(share.glob("tallystick-*")), os.O_RDONLY)
         self.addCleanup(os.close, series)
         fcntl.flock(series, fcntl.LOCK_EX)
         self.assertIn("another backup", self.run_tally("backup").stderr)

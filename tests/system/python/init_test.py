@@ -316,9 +316,10 @@ class WithBroker(InitTest):
         terminal.answer(("[none]: ", ""), ("First investor", "a" * 64), ("First investor", "ann"),
                         ("2 is recommended) [2]", "0"), ("above 0", ""), ("Close-out", "yes"), ("Guarantor", "ann@fund"),
                         ("automatic backups", "yes"), ("type a path", "data/copies"), ("inside the data directory", "./disk"),
+                        ("Type the key", "yes"), ("mistyped", "./recovery.txt"),
                         ("deposit", ""), ("each entry invests", "200%"), ("at most 1", ""))
         terminal.expect("invests all of it")
-        self.assertIn(f"{self.folder}/disk", self.tally("backup"))
+        self.assertIn(f"{self.folder}/disk, encrypted", self.tally("backup"))
         self.assertRegex(self.tally("protection", "show"), r"rules are closed at 2 x.*\nClose-out \(by ")
 
     def test_a_script_with_the_answers_of_the_first_release_gets_no_later_question(self):

@@ -46,11 +46,12 @@ class Members(MachinesTest):
         shell = Shell(self)
         self.write("typed", command("b"))  # a terminal limits the length of a line
         shell.enter("tally $(cat typed)")
-        shell.answer(("Folder for automatic backups", "yes"), ("Folder for automatic backups", str(self.folder / "disk")))
+        shell.answer(("Folder for automatic backups", "yes"), ("Folder for automatic backups", str(self.folder / "disk")),
+                     ("Type the key", str(self.folder / "recovery.txt")))
         shell.expect_exit(0)
         self.boot("b")
         self.await_voters("ab")
-        self.eventually(lambda: list(self.folder.glob("disk/tallystick-*/0*/SHA256SUMS")))
+        self.eventually(lambda: list(self.folder.glob("disk/tallystick-*-key-*/0*/SHA256SUMS")))
 
         self.write("script.sh", "tally " + command("c"))
         shell.enter("sh script.sh")
@@ -63,9 +64,9 @@ class Members(MachinesTest):
         join = command("d")
         self.assertIn("a witness makes no backups", self.on("d", f"{join} --witness --backup ../disk", 2))
         self.assertRegex(self.on("d", f"{join} --backup data/copies", 2), "has joined.*inside the data directory")
-        self.on("d", f"{join} --backup ../other")
+        self.on("d", f"{join} --backup ../other --recovery-key-file ../recovery.txt")
         self.boot("d")
-        self.eventually(lambda: list(self.folder.glob("other/tallystick-*/0*/SHA256SUMS")))
+        self.eventually(lambda: list(self.folder.glob("other/tallystick-*-key-*/0*/SHA256SUMS")))
 
     def test_an_invitation_token_works_once_and_failed_attempts_do_not_consume_it(self):
         self.assertIn("no node is running", self.on("a", "cluster invite", 5))
