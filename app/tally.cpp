@@ -5,6 +5,7 @@
 
 #include "app/commands/account_notice.hpp"
 #include "app/commands/investors/investor_names.hpp"
+#include "app/commands/submit.hpp"
 #include "app/commands/strategies/advice_commands.hpp"
 #include "app/commands/operations/alert_commands.hpp"
 #include "app/commands/investors/allocate_command.hpp"
@@ -103,6 +104,9 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
     choose_default_account(command, line.where);
     announce_account(command.name, line.where);
     resolve_investor_names(command, line);
+    if (command.known_options.contains("--key"))
+      for (const std::string* amount : command.amounts)
+        settle_doubts(line, doubts_about_amount(*amount), "Is the point in " + *amount + " a decimal point?");
   });
   add_init_command(app, line);
   add_service_commands(app, line);

@@ -142,18 +142,20 @@ int run_converted(ClusterSettings settings, const Where& where, const DataDirect
 }
 
 // A disk that was not mounted leaves an empty directory, and a node that began anew there would know of no position and no money.
-void want_existing(const DataDirectory& data) {
+// Without a profile, it would be the default demo account, which looks healthy.
+void require_account(const DataDirectory& data, const Where& where, bool existing) {
   if (data.has_journal()) return;
-  throw CommandFailed(exit_not_found,
-                      data.path.string() +
-                      " contains no journal. Check that its disk is mounted. To create a new account, run `tally init`, or"
-                      " start tallyd once without --existing.");
+  if (!existing && (where.profile || std::filesystem::exists(data.profile()) || std::filesystem::exists(cluster_file(data))))
+    return;
+  throw CommandFailed(exit_not_found, full_path(data) +
+                                          " holds no account. To create one, run `tally init`. To run an existing one, pass its "
+                                          "directory as --data. Check that its disk is mounted.");
 }
 
 int run(const Where& where, const std::optional<std::string>& metrics_address, const ConsoleHabits& console_settings,
         bool existing) {
   const DataDirectory data = data_directory(where);
-  if (existing) want_existing(data);
+  require_account(data, where, existing);
   make_directory(data);
   std::optional<DirectoryLock> turn(data);
   await_end_of_node(data);
@@ -245,14 +247,14 @@ int main(int argc, char** argv) {
   app.example("tallyd --data data --profile profile.yaml").example("tallyd --data /var/lib/tallystick --existing");
   app.add_option("--data", where.data, "Data directory of the node (default: your service's, or else the profile's)");
   app.add_option("--profile", where.profile,
-                 "Profile, a YAML configuration file (default: the copy in the data directory, or else cfg/default.yaml)");
+                 "Profile, a YAML configuration file (default: the copy in the data directory)");
   app.add_option("--metrics", metrics_address,
                  "HOST:PORT on which a cluster node serves Prometheus metrics at /metrics (default: off)");
   app.add_option("--console", console.listen, "HOST:PORT on which a cluster node serves the web console (default: off)");
   app.add_option("--public-origin", console.public_origin,
                  "Address that users type into their browser if a reverse proxy serves a cluster node's console");
   app.add_flag("--existing", existing,
-               "Refuse to start if the data directory has no journal, for example because its disk is not mounted");
+               "Never start a new journal, not even from a profile or for a new cluster node");
   try {
     if (!parser.parse(argc, argv)) return exit_done;
     choose_default_account({"tallyd"}, where);

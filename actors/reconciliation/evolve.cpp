@@ -116,6 +116,7 @@ void Reconciliation::evolve(State& state, const ProductDefined& defined) {
   ComparedPosition& position = state.positions[defined.product];
   position.multiplier = multiplier_of(defined);
   position.lot = defined.lot;
+  position.negative_prices = defined.negative_prices;
   position.currency = defined.currency;
   position.base_currency = defined.base_currency;
   position.margined = defined.margin.has_value();

@@ -117,10 +117,11 @@ struct ComparedPosition {
   Money unassigned_cash{};
   Quantity lot{};
   Quantity selftest_dust{};  // at the broker, and written off in the books
+  bool negative_prices = false;
 };
 BOOST_DESCRIBE_STRUCT(ComparedPosition, (),
                       (ours, reported, moved, multiplier, last_fill, currency, base_currency, margined, reference, adjusted,
-                       remainder, unassigned, unassigned_cash, lot, selftest_dust))
+                       remainder, unassigned, unassigned_cash, lot, selftest_dust, negative_prices))
 
 // The account's cash in a foreign currency.
 struct ComparedBalance {
@@ -212,7 +213,7 @@ BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 16;
+  static constexpr int reducer_version = 17;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;

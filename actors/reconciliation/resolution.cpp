@@ -71,6 +71,7 @@ std::string resolution_error(const ReconciliationState& state, const OpenDrift& 
   const bool holds_base = !base_currency.empty() && currency_of(state, traded) == base_currency;
   if (traded != drift.product && !holds_base) return "That subscription trades another product.";
   const ComparedPosition& position = state.positions.at(drift.product);
+  if (*command.price < Price{} && !position.negative_prices) return "This product cannot have a negative price. Check the price.";
   const Quantity all = abs(position.ours) + abs(drift.difference);  // the price also values the existing position
   if (boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); })) return drift_value_error;
   return "";

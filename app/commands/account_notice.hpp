@@ -11,7 +11,7 @@ namespace tally {
 // node, so that it cannot prevent a halt.
 void announce_account(const std::string& command, const Where& where);
 
-// Returns a warning if `data` holds the demo account that tallyd creates by default, and otherwise an empty string.
+// Returns a warning if `data` holds an account with the default demo profile, and otherwise an empty string.
 std::string demo_account_warning(const DataDirectory& data);
 
 // Adds the options that selected the account to each `tally ...` in the text, so that a suggested command reaches the same one.

@@ -32,11 +32,16 @@ Command add_account_command(Command parent, const std::string& name, const std::
   return command;
 }
 
+void add_as_typed(Command command, CommandLine& line) {
+  command.add_flag("--as-typed", line.as_typed, "Accept a value that looks like a typing error");
+}
+
 void add_key(Command command, CommandLine& line, std::string& key) {
   command.add_option("--key", key,
                      "Idempotency key. A retry with the same key changes nothing and prints the original result (default: a new"
                      " random key)");
   command.add_option("--by", line.by, "Name to record as the sender of the command (default: $USER)");
+  add_as_typed(command, line);
 }
 
 void print_json(const json::value& value) {

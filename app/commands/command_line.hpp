@@ -16,6 +16,7 @@ struct RunOptions;
 struct CommandLine {
   Where where;
   bool json = false;
+  bool as_typed = false;  // the user confirms any value that looks mistyped
   int exit_code = exit_done;  // of a command that ends itself, after having said why
   std::string by;     // who asks: the operator's or sender's name
 
@@ -28,7 +29,8 @@ Command add_command(Command parent, const std::string& name, const std::string& 
 Command add_account_command(Command parent, const std::string& name, const std::string& what, CommandLine& line);
 // One of its own group, e.g. `tally signal`, which does nothing without a command of its own.
 Command add_group(Command parent, const std::string& name, const std::string& what);
-// --key and --by, for commands that are recorded.
+void add_as_typed(Command command, CommandLine& line);
+// --key, --by and --as-typed, for commands that are recorded.
 void add_key(Command command, CommandLine& line, std::string& key);
 
 // JSON on one line, or the table.

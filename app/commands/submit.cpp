@@ -81,12 +81,20 @@ IdempotencyKey key_or_fresh(const std::string& given) {
   return given.empty() ? fresh_key() : parsed<IdempotencyKey>(given, "--key");
 }
 
+void settle_doubts(const CommandLine& line, const Doubts& doubts, const std::string& question) {
+  if (doubts.empty() || line.as_typed) return;
+  if (line.json || !is_person_typing()) refuse_doubts(doubts);
+  for (const std::string& doubt : doubts) std::cerr << "Warning: " << doubt << (doubt.ends_with('?') ? "\n" : ".\n");
+  if (!answers_yes(question)) throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
+}
+
 void submit_and_print(const CommandLine& line, const Message& message) {
   const auto node = may_be_first(message) ? open_node(line.where) : open_account(line.where);
   submit_and_print(line, *node, message);
 }
 
 void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& message, const json::object& more) {
+  if (!line.as_typed) settle_doubts(line, doubts_about_command(node, line.where, message));
   Message recorded = message;
   CommandResult result = submit_payment(node, recorded, {}, line.producer());
   print_command_result(line, node, recorded, std::move(result), more);

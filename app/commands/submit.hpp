@@ -4,11 +4,16 @@
 #include "app/commands/command_line.hpp"
 #include "app/commands/parser/parsed.hpp"
 #include "node/client/command_result.hpp"
+#include "node/client/doubts.hpp"
 #include "node/client/payment_declaration.hpp"
 
 namespace tally {
 
 IdempotencyKey key_or_fresh(const std::string& given);
+
+// Returns if there is no doubt, if the command has --as-typed, or if a person confirms `question`. Otherwise it throws. --yes does
+// not count, because scripts pass it to every command.
+void settle_doubts(const CommandLine& line, const Doubts& doubts, const std::string& question = "Continue as typed?");
 
 // Hands `message` in and prints what is so now, or as JSON every entry that came of it. A command that was answered before under
 // its key prints that answer.

@@ -42,8 +42,7 @@ bool holds_only_dust(const Journal& journal, Symbol account) {
 void BarArchiver::append(const std::vector<EntryPtr>& entries, const Journal& journal) {
   if (entries_until_limit_reload_ == 0) {
     const std::uint64_t bytes = (profile_in_force(data_, account_).service.bars_max_mb << 20U) / 2;
-    archive_.set_limits(bytes == 0 ? BarArchiveLimits{}
-                                   : BarArchiveLimits{bytes / bounded_archive_segments, bounded_archive_segments - 2});
+    archive_.set_limits({bytes / bounded_archive_segments, bounded_archive_segments - 2});
     entries_until_limit_reload_ = archive_limit_check_interval;
   }
   entries_until_limit_reload_ -= std::min<Offset>(entries_until_limit_reload_, entries.size());
@@ -58,7 +57,7 @@ bool BarArchiver::should_rotate_broker_journal(const Journal& journal) {
   const Profile profile = profile_in_force(data_, account_);
   const DataDirectory broker_directory = ServiceDirectory(data_, account_).broker();
   const std::uint64_t bytes_max = (profile.service.bars_max_mb << 20U) / 4;
-  if (bytes_max == 0 || profile.products.empty()) return false;
+  if (profile.products.empty()) return false;
   // The restart can delay an exit by seconds, so a nearly full journal is rotated early if the account is flat.
   const std::uint64_t bytes = bytes_in_directory(broker_directory.journal() / "data");
   if (bytes < bytes_max && (bytes < bytes_max / 4 * 3 || !holds_only_dust(journal, account_))) return false;

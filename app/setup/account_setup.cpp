@@ -26,12 +26,14 @@
 #include "node/config/profile.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "node/client/doubts.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
 
 Money parse_amount_answer(const std::string& text) {
+  if (const Doubts doubts = doubts_about_amount(text); !doubts.empty()) throw BadRequest(doubts.front());
   const Money amount = Money::parse(text);
   if (amount < Money{} || whole_units(amount, one_cent).residual != Money{})
     throw BadRequest("'" + text + "' must be in whole cents, and not negative");

@@ -65,7 +65,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
     for (const PlanObstacle& obstacle : plan_obstacles(context.reading(), account(), set_plan->plan, strategy_bindings()))
       context.notes.push_back("Warning: " + obstacle.text + ". " + obstacle.remedy.terminal);
   note_history_read(message, context);
-  for (std::string& warning_text : doubts_about(message, sources_, investors_)) context.notes.push_back(std::move(warning_text));
+  std::ranges::move(unknown_source_notes(message, sources_), std::back_inserter(context.notes));
   if (!context.notes.empty())
     done = [respond = std::move(done), notes = std::move(context.notes)](Outcome outcome) {
       outcome.notes.insert(outcome.notes.end(), notes.rbegin(), notes.rend());

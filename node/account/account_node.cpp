@@ -133,7 +133,6 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   options.shard = account();
   options.program = &account_program();
   sources_.add(account_point.sources);
-  investors_.assign(account_point.investors);
   options.told = [this](const Entry& entry) { take_committed(entry); };
   options.readmit = [this](Message& input) {
     if (!std::holds_alternative<BookFact>(input)) return;
@@ -164,7 +163,6 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
 
 void AccountNode::take_committed(const Entry& entry) {
   sources_.apply(entry);
-  investors_.apply(entry);
   denials_.take(entry);
   venue_guard_->take(entry);
   std::lock_guard lock(outlook_mutex_);

@@ -21,7 +21,6 @@
 #include "node/account/denial_log.hpp"
 #include "node/storage/accounting_outlook.hpp"
 #include "node/storage/heard_sources.hpp"
-#include "node/storage/known_investors.hpp"
 #include "node/core/market_view.hpp"
 #include "node/config/profile.hpp"
 #include "node/account/refusal_log.hpp"
@@ -154,7 +153,6 @@ class AccountNode {
   std::shared_ptr<TimeAuthority> time_;
   MarketView market_;
   HeardSources sources_;
-  KnownInvestors investors_;
   DenialLog denials_;  // of the account's committed entries, from its shard's thread
   RefusalLog refusals_;
   SubscriptionNames subscription_names_;

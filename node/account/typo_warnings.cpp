@@ -1,4 +1,3 @@
-// Detects likely typos in the investor and signal source names of a command. A "doubt" is a warning about such a name.
 #include "node/account/typo_warnings.hpp"
 
 #include "actors/treasury/treasury.hpp"
@@ -9,11 +8,9 @@
 
 namespace tally {
 
-std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources, const KnownInvestors& investors) {
+std::vector<std::string> unknown_source_notes(const Message& command, const HeardSources& sources) {
   std::vector<std::string> warnings;
-  const CommandParties parties = command_parties(command);
-  for (const SignalSourceId source : parties.named_sources) warnings.push_back(sources.typo_warning(source));
-  for (const InvestorId investor : parties.named_investors) warnings.push_back(investors.typo_warning(investor));
+  for (const SignalSourceId source : command_parties(command).named_sources) warnings.push_back(sources.typo_warning(source));
   std::erase(warnings, "");
   return warnings;
 }

@@ -1,13 +1,12 @@
-// Warnings about names in a command that look like typos. The command is executed regardless.
+// Checks of the signal sources that a command names.
 #pragma once
 
 #include "node/storage/heard_sources.hpp"
-#include "node/storage/known_investors.hpp"
 
 namespace tally {
 
-// One line per warning.
-std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources, const KnownInvestors& investors);
+// One line for each source that has sent no signal yet. The command is executed regardless.
+std::vector<std::string> unknown_source_notes(const Message& command, const HeardSources& sources);
 
 struct AdmissionContext;
 

@@ -60,8 +60,8 @@ std::vector<Phrase> drift_assignment_lines(const CommandAnswer& answer) {
 
 }  // namespace
 
-AccountDryRun::AccountDryRun(const Where& where)
-    : opened_(open_journal(where)),
+AccountDryRun::AccountDryRun(OpenedJournal opened, const Where& where)
+    : opened_(std::move(opened)),
       reading_(*opened_.journal, opened_.account),
       end_(opened_.journal->committed(opened_.account)) {
   std::set<ProductId> products;

@@ -10,7 +10,8 @@ namespace tally {
 
 class AccountDryRun {
  public:
-  explicit AccountDryRun(const Where& where);
+  explicit AccountDryRun(const Where& where) : AccountDryRun(open_journal(where), where) {}
+  AccountDryRun(OpenedJournal opened, const Where& where);
 
   // Each command sees the result of the earlier ones. The notes in the result warn about implausible values.
   CommandAnswer run(Message command);

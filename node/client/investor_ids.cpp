@@ -8,6 +8,7 @@
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/state.hpp"
 #include "messages/nearest_name.hpp"
+#include "node/storage/known_investors.hpp"
 #include "node/views/statements/period_ledger.hpp"
 
 namespace tally {
@@ -119,6 +120,14 @@ std::optional<InvestorId> conflicting_investor(const TreasuryState& treasury, co
   return std::nullopt;
 }
 
+std::vector<std::string> doubts_about_new_investor(const TreasuryState& treasury, InvestorId id) {
+  std::set<InvestorId> investors;
+  for (const InvestorAccount& account : treasury.accounts) investors.insert(account.investor);
+  const std::string similar = investors.contains(id) ? "" : similar_investor(id.text(), investors);
+  if (similar.empty()) return {};
+  return {"the new investor '" + std::string(id.text()) + "' resembles the existing '" + similar + '\''};
+}
+
 InvestorDirectory::InvestorDirectory(const TreasuryState& treasury, const AccountBooks& books) {
   for (const InvestorAccount& account : treasury.accounts) names_[account.investor];
   for (const auto& [investor, names] : books.names)
@@ -148,9 +157,9 @@ std::string InvestorDirectory::suggestion(const std::string& text) const {
     const auto has_words = [](const std::string& whole, const std::string& part) {
       return ('-' + whole + '-').find('-' + part + '-') != std::string::npos;
     };
-    const bool is_numbered = wanted.find_first_of("0123456789") != std::string::npos;
-    const bool is_typo =
-        !is_numbered && (letters_between(words, wanted) <= words.size() / 4 || std::ranges::is_permutation(words, wanted));
+    const bool is_typo = is_typo_of(wanted, words) ||
+                         (!is_name_in_series(wanted) &&
+                          (letters_between(words, wanted) <= words.size() / 4 || std::ranges::is_permutation(words, wanted)));
     return !words.empty() && (has_words(words, wanted) || has_words(wanted, words) || is_typo);
   };
   std::string similar;

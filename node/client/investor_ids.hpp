@@ -20,6 +20,9 @@ struct TreasuryState;
 std::optional<InvestorId> conflicting_investor(const TreasuryState& treasury, const AccountBooks& books, InvestorId id,
                                                const std::string& name);
 
+// The doubt about adding an investor whose id may misspell an existing one.
+std::vector<std::string> doubts_about_new_investor(const TreasuryState& treasury, InvestorId id);
+
 // Returns the context for parsing one table of opening balances. A full name maps to the existing investor of that name, or
 // otherwise to a derived id.
 OpeningAccount opening_account_of(const AccountBooks& books);

@@ -400,6 +400,9 @@ Profile profile_of(YamlSection top) {
   if (profile.clock == ClockChoice::bars && profile.feeds.size() > 1)
     top.refuse("feeds", "must have only one entry with clock: bars. Merge the feeds into one, or set clock: live");
   read_service_settings(top, profile);
+  if (!top.section("account").has("awaitPostings"))  // only a broker posts interest and borrow fees
+    profile.account.awaits_postings =
+        profile.clock == ClockChoice::live && !profile.venue_reach.address.empty() && !profile.service.simulated_broker;
   if (top.has("paper")) profile.paper = read_paper_settings(top.section("paper"));
   if (top.has("engine")) profile.engine_outputs = read_engine_outputs(top.section("engine"));
   if (top.has("wm")) {

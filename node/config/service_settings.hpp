@@ -15,7 +15,7 @@ struct ServiceSettings {
   std::map<std::string, std::string> feed_files{};  // the recorders' configuration files, by the name of the profile's feed
   bool console = false;                             // whether to serve the web console
   std::string notifier_file{};
-  std::uint64_t bars_max_mb = 0;  // size limit for the bar archive and the broker's records; 0: only the archive is bounded
+  std::uint64_t bars_max_mb = 2'048;  // size limit for the bar archive and the broker's records
 
   bool runs_broker() const { return simulated_broker || !broker_file.empty(); }
   bool operator==(const ServiceSettings&) const = default;

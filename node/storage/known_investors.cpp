@@ -1,14 +1,15 @@
-// The names of an account's investors, used to warn that a new name is probably a typo.
 #include "node/storage/known_investors.hpp"
 
 #include <algorithm>
 #include <cctype>
 
 #include "messages/nearest_name.hpp"
-#include "node/storage/named_investors.hpp"
 
 namespace tally {
-namespace {
+
+bool is_name_in_series(std::string_view name) {
+  return name.find_first_of("0123456789") != std::string_view::npos || (name.size() > 2 && name.rfind('-') == name.size() - 2);
+}
 
 bool is_typo_of(std::string_view written, std::string_view name) {
   const std::size_t distance = letters_between(written, name), longer = std::max(written.size(), name.size());
@@ -19,11 +20,10 @@ bool is_typo_of(std::string_view written, std::string_view name) {
     return kept;
   };
   if (digits(written) != digits(name)) return false;  // names such as client1 and client2 are not typos
+  if (is_name_in_series(written) && is_name_in_series(name) && written.back() != name.back()) return false;
   if (distance == 2) return longer >= 9 || std::ranges::is_permutation(written, name);
   return distance == 1 && longer >= (written.size() == name.size() ? 5 : 4);
 }
-
-}  // namespace
 
 std::string similar_investor(std::string_view written, const std::set<InvestorId>& investors) {
   std::vector<std::string_view> names;
@@ -32,29 +32,13 @@ std::string similar_investor(std::string_view written, const std::set<InvestorId
   return nearest_name(written, names);
 }
 
-void note_investor(std::set<InvestorId>& investors, const InvestorLedgerUpdated& paid) {
-  if (investors.size() < KnownInvestors::names_max) investors.insert(paid.investor);
-}
-
-void KnownInvestors::assign(const std::set<InvestorId>& investors) {
-  std::lock_guard lock(mutex_);
-  investors_ = investors;
-}
-
-void KnownInvestors::apply(const Entry& committed) {
-  for (const Event& event : committed.events)
-    if (std::holds_alternative<InvestorLedgerUpdated>(event.body) || std::holds_alternative<FeeTermsSet>(event.body)) {
-      std::lock_guard lock(mutex_);
-      note_investors(investors_, event.body);
-    }
-}
-
-std::string KnownInvestors::typo_warning(InvestorId investor) const {
-  std::lock_guard lock(mutex_);
-  if (investors_.size() >= names_max || investors_.contains(investor)) return "";
-  const std::string suggestion = similar_investor(investor.text(), investors_);
-  if (suggestion.empty()) return "";
-  return "This account has no earlier deposit from '" + std::string(investor.text()) + "'. Did you mean '" + suggestion + "'?";
+void note_investors(std::set<InvestorId>& investors, const Message& event) {
+  const auto note = [&](InvestorId investor) {
+    if (investors.size() < known_investors_max) investors.insert(investor);
+  };
+  if (const auto* paid = get_if<InvestorLedgerUpdated>(&event)) note(paid->investor);
+  if (const auto* set = get_if<FeeTermsSet>(&event))
+    for (const FeeTerms& terms : set->terms) note(terms.recipient);
 }
 
 }  // namespace tally

@@ -10,7 +10,7 @@
 #include "messages/json_codec.hpp"
 #include "messages/stored.hpp"
 #include "node/storage/heard_sources.hpp"
-#include "node/storage/named_investors.hpp"
+#include "node/storage/known_investors.hpp"
 #include "node/storage/operator_overrides.hpp"
 #include "persistence/checked_row.hpp"
 #include "persistence/entry_mark.hpp"

@@ -31,7 +31,7 @@ struct StartingPoint {
   std::map<ProductId, BarObserved> bars;
   std::set<SignalSourceId> sources;     // that have spoken
   std::set<SignalSourceId> strategies;  // that ever ran here
-  std::set<InvestorId> investors;       // as KnownInvestors keeps them
+  std::set<InvestorId> investors;       // see note_investors()
   TradeOrigins trades{};                // whether they were simulated or real
   std::optional<SetFeeTerms> fees{};    // as a profile last requested
   std::optional<SetTransferPolicy> transfers{};

@@ -113,21 +113,11 @@ TEST_CASE("A deposit that was queued for a stopped investor entity is reported a
   CHECK_NOTHROW(require_booked(booked.answer, deposit));
 }
 
-TEST_CASE("A name that resembles an existing investor's gets a hint, unless there are too many investors") {
-  AccountStory story;
-  const auto notes = [&](const std::string& name) {
-    return story.say(DepositFunds{IdempotencyKey("d"), InvestorId(name), Money::whole(5), one_cent}).notes;
-  };
-  CHECK(notes("ada").empty());
-  CHECK(notes("adda") == std::vector<std::string>{"This account has no earlier deposit from 'adda'. Did you mean 'ada'?"});
-  for (std::size_t i = 0; i < KnownInvestors::names_max; ++i) notes("client-" + std::to_string(i));
-  CHECK(notes("adaa").empty());
-}
-
 TEST_CASE("A name hint needs a likely typo, not just another short name") {
-  const std::set<InvestorId> existing_names{InvestorId("Ann"), InvestorId("jan"), InvestorId("maria"), InvestorId("client-1")};
-  const std::map<std::string, std::string> hints{{"dan", ""},        {"mark", ""},           {"client-2", ""},
-                                                 {"ann", "Ann"},     {"anne", "Ann"},        {"marja", "maria"},
-                                                 {"maira", "maria"}, {"clint-1", "client-1"}};
+  const std::set<InvestorId> existing_names{InvestorId("Ann"), InvestorId("jan"), InvestorId("maria"), InvestorId("client-1"),
+                                            InvestorId("saver-a")};
+  const std::map<std::string, std::string> hints{{"dan", ""},     {"mark", ""},       {"client-2", ""},   {"ann", "Ann"},
+                                                 {"anne", "Ann"}, {"marja", "maria"}, {"maira", "maria"}, {"clint-1", "client-1"},
+                                                 {"saver-b", ""}};
   for (const auto& row : hints) CHECK(similar_investor(row.first, existing_names) == row.second);
 }

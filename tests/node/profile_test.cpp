@@ -57,6 +57,20 @@ TEST_CASE("The profile that ships with the project is read, and says what its co
   REQUIRE(profile.supervision.attempts_max == 3);
 }
 
+TEST_CASE("By default, only an account at a broker waits for postings, and stored bars are bounded") {
+  const auto profile_with = [](const std::string& account, const std::string& broker) {
+    return read_profile_text("account: {account: a, currency: USD" + account + "}\nclock: live\n" +
+                                 "products: [{product: X, tick: 0.01, lot: 1}]\n" + broker,
+                             "p.yaml");
+  };
+  CHECK(profile_with("", "service: {broker: broker.yaml}").account.awaits_postings);
+  CHECK(profile_with("", "venue: {address: '127.0.0.1:7'}").account.awaits_postings);
+  CHECK_FALSE(profile_with("", "service: {broker: simulated}").account.awaits_postings);
+  CHECK_FALSE(profile_with("", "").account.awaits_postings);
+  CHECK_FALSE(profile_with(", awaitPostings: false", "service: {broker: broker.yaml}").account.awaits_postings);
+  CHECK(profile_with("", "service: {broker: broker.yaml}").service.bars_max_mb == 2'048);
+}
+
 TEST_CASE("A profile with an error is refused with file, line and column, the key's path and what to do") {
   struct Row {
     const char* title;

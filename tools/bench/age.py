@@ -125,7 +125,8 @@ def import_history(machine: Machine, days: int) -> None:
                        + "".join(f"{buy},DEMO,1,0.5\n{sell},DEMO,0,\n" for buy, sell in zip(hours[1::8], hours[5::8])),
         "run.yaml": json.dumps({
             "backtest": "past", "profile": "past.yaml", "timeframe": "1h", "mode": "full", "equityEvery": "1d",
-            "bars": [{"product": "DEMO", "file": "bars.csv"}], "signals": [{"source": "desk", "file": "signals.csv"}],
+            "bars": [{"product": "DEMO", "file": "bars.csv"}],
+            "signals": [{"source": "desk", "file": "signals.csv", "stamp": "end"}],
             "investors": [{"investor": f"i{n}", "deposit": 10000} for n in range(INVESTORS)],
             "subscriptions": [{"subscription": f"i{n}", "investor": f"i{n}", **terms} for n in range(INVESTORS)]})}
     for name, text in files.items():

@@ -129,7 +129,6 @@ struct ScheduledSignal {
   ProductId product;
   Direction direction;
   std::optional<Ratio> stop_loss_ratio;
-  bool stamp_is_assumed = false;  // its time is taken to be the end of its bar
 };
 
 // The series whose closes are the exchange rate of a foreign currency.

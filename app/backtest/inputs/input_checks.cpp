@@ -1,5 +1,5 @@
-// Warnings about backtest inputs that are valid but probably unintended: a wide default spread, a large lot, missing stop ratios,
-// and signal timestamps that may look ahead.
+// Warnings about backtest inputs that are valid but probably unintended: a wide default spread, a large lot and missing stop
+// ratios.
 #include "app/backtest/inputs/input_checks.hpp"
 
 #include <algorithm>
@@ -51,7 +51,6 @@ std::optional<std::string> missing_stop_warning(const Config& config, const Sign
 
 void InputChecks::take(const MarketChunk& chunk) {
   if (config_.has_default_costs) check_prices(chunk);
-  if (!config_.signals.empty()) check_stamps(chunk);
 }
 
 void InputChecks::check_prices(const MarketChunk& chunk) {
@@ -84,31 +83,12 @@ void InputChecks::warn_of_lot(const BarObserved& bar) {
                "stays idle. Raise --capital, or pass a smaller --lot if your broker trades fractions.";
 }
 
-bool InputChecks::has_ambiguous_signal_time(Time at) const {
-  return std::ranges::any_of(std::ranges::equal_range(config_.signals, at, {}, &ScheduledSignal::at),
-                             &ScheduledSignal::stamp_is_assumed);
-}
-
-void InputChecks::check_stamps(const MarketChunk& chunk) {
-  for (const BarObserved& bar : chunk.bars) {
-    if (!last_close_ || *last_close_ < bar.opened_at) {
-      if (has_ambiguous_signal_time(bar.opened_at)) signals_at_session_open_ = true;
-      if (last_close_ && has_ambiguous_signal_time(*last_close_)) signals_at_session_close_ = true;
-    }
-    last_close_ = bar.closed_at;
-  }
-}
-
 std::vector<std::string> InputChecks::warnings() const {
   std::vector<std::string> all;
   if (wide_spread_) all.push_back(*wide_spread_);
   if (large_lot_) all.push_back(*large_lot_);
   for (const SignalFileSource& file : config_.signal_files)
     if (auto warning = missing_stop_warning(config_, file)) all.push_back(std::move(*warning));
-  if (signals_at_session_open_ && !signals_at_session_close_)
-    all.emplace_back(
-        "The signals seem to have the opening times of their bars. If a signal uses its own bar's close, this run looks ahead by "
-        "one bar. Pass --signal-stamp open, or confirm the times with --signal-stamp end. In Python, pass a Series.");
   if (auto warning = netting_window_warning(config_)) all.push_back(std::move(*warning));
   return all;
 }

@@ -17,19 +17,11 @@ class InputChecks {
   void check_prices(const MarketChunk& chunk);
   void warn_of_spread(const BarObserved& bar);
   void warn_of_lot(const BarObserved& bar);
-  void check_stamps(const MarketChunk& chunk);
-  bool has_ambiguous_signal_time(Time at) const;
 
   const Config& config_;
   // By series: the prices below which the default spread is wide, and above which the lot is large.
   std::vector<std::pair<Price, Price>> unremarkable_price_ranges_;
   std::optional<std::string> wide_spread_, large_lot_;
-
-  // Within a session, a bar's open time equals the previous close time. So only signals at a session's open or close reveal which
-  // of the two their timestamps mean.
-  std::optional<Time> last_close_;
-  bool signals_at_session_open_ = false;
-  bool signals_at_session_close_ = false;
 };
 
 // The warnings that all runs of a sweep have in common.

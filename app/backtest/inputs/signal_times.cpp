@@ -160,7 +160,7 @@ class SignalTimes {
     if (daily_) at = delay_until_daily_close(row, at);
     if (const StampedBar* bar = daily_ || day ? nullptr : bar_at_or_before(row.at.ns); bar && row.at.ns >= bar->span.end)
       at = row.at + bar_ns_;  // the signal's own period may overlap the next bar
-    return {at, source_.source, row.product, row.direction, row.stop_loss_ratio, !day && source_.stamp.empty()};
+    return {at, source_.source, row.product, row.direction, row.stop_loss_ratio};
   }
 
   // Whether the rows look like the start times of longer periods: only the first row precedes the first bar, and the last row
@@ -243,28 +243,20 @@ bool has_index_as_times(const SignalFileSource& source) {
   return std::filesystem::is_regular_file(source.file, unreadable) && signal_time_column(source.file, source.options) == "index";
 }
 
-// Warns of signal times on period boundaries, which may mean one period's open or the previous period's close. Prices only affect
-// the wording of the warning, because they prove nothing and a fill must not depend on later prices.
-void warn_of_ambiguous_times(Config& config, const SignalFileSource& source, SignalRows rows, const StampedBars& bars) {
-  const std::int64_t bar_ns = config.timeframe_ns;
+// Whether the times may be the starts of the bars or periods that the signals were computed from. Only times count, because
+// prices prove nothing, and a fill must not depend on later prices.
+bool may_be_period_starts(const Config& config, SignalRows rows, const StampedBars& bars) {
+  const std::int64_t bar_ns = config.timeframe_ns, interval_ns = regular_signal_interval_ns(rows);
   const char* periods = suspected_longer_period(rows, bar_ns, false, true);
-  const std::int64_t period_ns =
-      periods && std::string_view(periods) == "months"
-          ? 28 * ns_per_day
-          : std::max({bar_ns, regular_signal_interval_ns(rows), sparse_signal_interval_ns(rows, bar_ns)});
-  const auto is_midnight = [](const SignalFileRow& row) { return row.midnight_of || row.at.ns % ns_per_day == 0; };
-  const bool may_label_days = bar_ns < ns_per_day && std::ranges::all_of(rows, is_midnight);
-  if (period_ns == bar_ns && !may_label_days && !bars.contain_timestamps_of(rows)) return;
-  const std::string remedy =
-      "If those are the starts of the bars that they use, pass --signal-stamp open, or options={'signal_stamp': 'open'} in "
-      "Python. If the signals were known at those times, confirm that with 'end'";
-  const bool looks_ahead =
-      bars.detect_look_ahead(rows, period_ns) || (period_ns > bar_ns && bars.detect_look_ahead(rows, bar_ns));
-  const char* finding = looks_ahead
-                            ? "the signals almost certainly look ahead, so do not trust this result. At least four in five "
-                              "follow from the price move after their times. "
-                            : "the signals act at their times, and may look ahead. ";
-  add_signal_note(config, source, finding + remedy);
+  if (periods && std::string_view(periods) == "months") return true;
+  if (std::max(interval_ns, sparse_signal_interval_ns(rows, bar_ns)) > bar_ns) return true;
+  if (bars.close_at_times_of(rows)) return false;
+  if (holds_for_most_signals(rows, [](const auto& row) { return row.midnight_of || row.at.ns % ns_per_day == 0; })) return true;
+  if (bars.rows().empty())  // a tape or a pipe cannot be read in advance
+    return !config.bars_of(rows.front().product)->stamped_at_end &&
+           holds_for_most_signals(rows, [&](const auto& row) { return row.at.ns % bar_ns == 0; });
+  constexpr double chance_share_max = 0.1;  // a few times in a log of events may match by chance
+  return bars.share_at_timestamps(rows) > (interval_ns > 0 ? 0 : chance_share_max);
 }
 
 void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSignals::LookAheadRisk risk) {
@@ -274,7 +266,7 @@ void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSigna
       "signals lie between the bars' timestamps. They look ahead if those are the ends of the bars, as after resample('W') or "
       "label='right' in pandas. Keep the last signal within each bar, and give it that bar's timestamp: "
       "signals.resample(...).last(), with the same arguments as for the bars";
-  if (risk == FinerSignals::LookAheadRisk::serious && source.stamp == "open")
+  if (risk == FinerSignals::LookAheadRisk::serious && !is_confirmed)
     throw InputError(InputProblem::no_time, source.file, 0,
                      text +
                          ". Only if the bars are stamped with their starts and the signals were known at their times, pass "
@@ -286,7 +278,8 @@ void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSigna
 
 std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource source, SignalRows rows) {
   const bool daily = config.timeframe_ns >= ns_per_day;
-  const bool has_ambiguous_times = source.stamp.empty() && (daily ? rows.front().is_instant : !rows.front().day);
+  const bool has_ambiguous_times =
+      source.stamp.empty() && std::ranges::any_of(rows, [&](const auto& row) { return daily ? row.is_instant : !row.day; });
   const bool needs_bars = has_ambiguous_times || source.stamp == "open" || daily;
   const StampedBars bars = needs_bars ? StampedBars(*config.bars_of(rows.front().product), config.timeframe_ns) : StampedBars();
   if (has_ambiguous_times && has_index_as_times(source)) {
@@ -294,8 +287,13 @@ std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource s
     add_signal_note(config, source,
                     "the signals have their bars' timestamps, so each acts after its bar. If they were known at those times, "
                     "pass --signal-stamp end, or options={'signal_stamp': 'end'} in Python");
-  } else if (has_ambiguous_times) {
-    warn_of_ambiguous_times(config, source, rows, bars);
+  } else if (has_ambiguous_times && may_be_period_starts(config, rows, bars)) {
+    throw InputError(
+        InputProblem::no_time, source.file, 0,
+        "the signals' times are also the starts of bars or periods, so the signals could trade before their data was "
+        "known. If each has the timestamp of the bar that it was computed from, pass --signal-stamp open. If each "
+        "was known at its time, pass --signal-stamp end. In Python, pass options={'signal_stamp': 'open'} or 'end'. "
+        "In a configuration, set the file's `stamp`");
   }
   const std::int64_t interval_ns = regular_signal_interval_ns(rows);
   const FinerSignals finer(rows, interval_ns, source.stamp, bars);
@@ -311,13 +309,13 @@ std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource s
   else if (times.has_dates_one_day_early(rows))
     problem =
         "the signals are dated one day before their bars, as happens when an index in UTC loses its times. Give them their "
-        "bars' timestamps";
-  if (!problem.empty() && source.stamp == "open") throw InputError(InputProblem::no_time, source.file, 0, problem);
-  if (!problem.empty() && source.stamp.empty() && !rows.front().is_instant) add_signal_note(config, source, problem);
+        "bars' timestamps. If their dates are correct, pass --signal-stamp end";
+  if (!problem.empty() && (source.stamp == "open" || (source.stamp.empty() && !rows.front().is_instant)))
+    throw InputError(InputProblem::no_time, source.file, 0, problem);
   std::vector<ScheduledSignal> signals;
   signals.reserve(rows.size());
   for (const SignalFileRow& row : rows) {
-    ScheduledSignal signal{{}, source.source, row.product, row.direction, row.stop_loss_ratio, false};
+    ScheduledSignal signal{{}, source.source, row.product, row.direction, row.stop_loss_ratio};
     if (finer.needs_utc_alignment())
       signal.at = finer.aligned_time_of(row);
     else

@@ -9,8 +9,8 @@
 
 namespace tally::backtest {
 
-// Schedules `rows`, which are all signals of one product, in time order. With `stamp: open`, it throws InputError if the signals
-// seem to label other periods than the bars, or are finer than bars whose timestamps may be end times.
+// Schedules `rows`, which are all signals of one product, in time order. Unless the file has `stamp: end`, it throws
+// InputError if the times are ambiguous, so that the signals could look ahead.
 std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource source, std::span<const SignalFileRow> rows);
 
 }  // namespace tally::backtest

@@ -10,7 +10,6 @@ namespace tally::backtest {
 struct StampedBar {
   std::int64_t stamp_ns = 0, local_ns = 0;
   bars::Bucket span;
-  double open = 0, close = 0;
 };
 
 // Every `signals` argument holds the signals of one product, in time order.
@@ -26,13 +25,13 @@ class StampedBars {
   bool contain_timestamps_of(std::span<const SignalFileRow> signals) const;
   // Whether the signals match consecutive bars one to one, by timestamp or date.
   bool match_one_to_one(std::span<const SignalFileRow> signals) const;
-  // Tests for look-ahead bias. True if at least four in five direction changes agree with the price move in the following period
-  // (or four in five oppose it), and neither chance nor a trend explains that. It needs at least 25 changes.
-  bool detect_look_ahead(std::span<const SignalFileRow> signals, std::int64_t period_ns) const;
+  // The share of the signals during bars that have a bar's timestamp.
+  double share_at_timestamps(std::span<const SignalFileRow> signals) const;
+  // Whether each signal is at a bar's close, and several of those closes end a session, so that they start no bar.
+  bool close_at_times_of(std::span<const SignalFileRow> signals) const;
 
  private:
   std::size_t count_before(std::int64_t stamp_ns) const;
-  int sign_of_move(std::size_t first, std::size_t end) const;
 
   std::vector<StampedBar> rows_;
   bool are_dates_ = false;

@@ -102,16 +102,9 @@ std::optional<std::string> netting_window_warning(const Config& config) {
 
 std::vector<std::string> signal_file_warnings(const Config& config, Time began, Time end) {
   std::vector<std::string> warnings;
-  const auto is_assumed = [&](const SignalFileSource& file) {
-    return std::ranges::any_of(config.signals,
-                               [&](const auto& one) { return one.source == file.source && one.stamp_is_assumed; });
-  };
   for (const SignalFileSource& source : config.signal_files)
     warnings.push_back("The signals in " + std::filesystem::path(source.file).filename().string() +
-                       " were not checked for look-ahead bias. Each must depend only on data from before its time." +
-                       (is_assumed(source) && config.timeframe_ns < ns_per_day
-                            ? " If they have the timestamps of their bars, pass --signal-stamp open."
-                            : ""));
+                       " were not checked for look-ahead bias. Each must depend only on data from before its time.");
   const auto is_outside = [&](const ScheduledSignal& signal) { return signal.at <= began || signal.at > end; };
   if (const auto outside = static_cast<std::uint64_t>(std::ranges::count_if(config.signals, is_outside)); outside > 0)
     warnings.push_back("Ignored " + noun_count(outside, "signal") + " from before the first bar or after the last.");

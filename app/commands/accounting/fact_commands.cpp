@@ -93,6 +93,7 @@ void add_fact_import(Command group, CommandLine& line) {
   const auto options = std::make_shared<ImportOptions>();
   command.add_option("FILE", options->file, "File with one fact per line, or PRODUCT=FILE for a vendor's list").required();
   command.add_flag("--book,--yes", options->book, "Record the new facts (default: only show what would happen)");
+  add_as_typed(command, line);
   command.add_option("--by", line.by, "Name to record as the sender of the command (default: $USER)");
   add_table_options(command, options->table);
   command.callback([options, &line] {

@@ -96,6 +96,14 @@ bool is_new_fact(const PreviewedFact& row) {
   return row.outcome != FactOutcome::known && row.outcome != FactOutcome::waiting && row.outcome != FactOutcome::reversed;
 }
 
+Doubts doubts_about_new_facts(std::span<const PreviewedFact> facts) {
+  Doubts doubts;
+  for (const PreviewedFact& row : facts)
+    for (const std::string& question : row.questions)
+      if (is_new_fact(row)) doubts.push_back("in line " + std::to_string(row.line) + ", " + question);
+  return doubts;
+}
+
 }  // namespace
 
 // Derives an idempotency key from the fact's content, so that a second import is a retry. A numbered suffix gives a new key if an
@@ -164,7 +172,9 @@ void import_facts(const CommandLine& line, std::span<const FactRow> rows, bool b
     return static_cast<std::size_t>(std::ranges::count(facts, outcome, &PreviewedFact::outcome));
   };
   if (!line.json) print_fact_preview(facts);
-  const std::size_t booked = book && count(FactOutcome::denied) == 0 ? book_facts(line, facts) : 0;
+  const bool books = book && count(FactOutcome::denied) == 0;
+  if (books) settle_doubts(line, doubts_about_new_facts(facts));
+  const std::size_t booked = books ? book_facts(line, facts) : 0;
   if (line.json) print_json(boost::json::object{{"booked", booked}, {"facts", state_json(facts)}});
   refuse_denied_facts(facts);
   if (line.json) return;

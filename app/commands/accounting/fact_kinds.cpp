@@ -394,7 +394,10 @@ void add_fact_command(Command group, const FactCommand& described, CommandLine& 
     const AccountFact fact = fact_of_options(line, described, *options);
     if (options->dry_run) return print_fact_dry_run(line, fact);
     const BookFact booking{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"), fact};
-    if (!options->yes && can_confirm(line) && is_person_typing()) confirm_fact(line, booking);
+    if (!options->yes && can_confirm(line) && is_person_typing()) {
+      confirm_fact(line, booking);
+      line.as_typed = true;  // the preview has shown the doubts
+    }
     submit_and_print(line, booking);
   });
 }

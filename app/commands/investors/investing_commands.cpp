@@ -8,7 +8,6 @@
 #include "app/commands/investors/fund_command.hpp"
 #include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/investors/previewed_command.hpp"
-#include "app/commands/investors/transfer_amount.hpp"
 #include "node/client/investor_ids.hpp"
 #include "node/client/plan_answers.hpp"
 #include "node/core/failure.hpp"
@@ -45,12 +44,9 @@ void run_investor_add(const CommandLine& line, const InvestingOptions& options) 
   if (normalized_person_name(name).empty())
     throw CommandFailed(exit_usage, "NAME: enter a name with at least one letter or digit.");
   const std::string id = options.investor.empty() ? derived_investor_id(name) : options.investor;
-  FollowPlan command{opaque_key(key_or_fresh(options.key)),
-                     parsed<OperatorId>(line.by, "--by"),
-                     parsed<InvestorId>(id, "--id"),
-                     parsed_if<PlanId>(options.plan, "--plan").value_or(PlanId{}),
-                     transfer_amount(options.amount, "AMOUNT"),
-                     name == id ? "" : name};
+  FollowPlan command{opaque_key(key_or_fresh(options.key)),   parsed<OperatorId>(line.by, "--by"),
+                     parsed<InvestorId>(id, "--id"),          parsed_if<PlanId>(options.plan, "--plan").value_or(PlanId{}),
+                     parsed<Money>(options.amount, "AMOUNT"), name == id ? "" : name};
   boost::json::value preview;
   bool is_new = false;
   {
@@ -62,6 +58,7 @@ void run_investor_add(const CommandLine& line, const InvestingOptions& options) 
       if (const auto existing = conflicting_investor(treasury, account_books(trial.journal(), trial.account(), {}),
                                                      command.investor, options.investor.empty() ? name : ""))
         throw Denied("denied INVESTOR_EXISTS: " + investor_exists_text(*existing) + " with --id");
+      settle_doubts(line, doubts_about_new_investor(treasury, command.investor));
       if (!options.payer.empty()) require_paper_payer(trial.reading(), trial.account(), options.payer, *command.deposit);
       if (!treasury.restore.active && (!command.plan.empty() || options.dry_run))
         preview = show_plan_preview(line, trial, command, false);

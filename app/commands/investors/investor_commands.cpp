@@ -5,12 +5,9 @@
 #include "app/commands/investors/opening_import.hpp"
 #include "app/commands/investors/payer_command.hpp"
 #include "app/commands/investors/plan_commands.hpp"
-#include "app/commands/investors/transfer_amount.hpp"
 #include "app/commands/typed_yes.hpp"
 #include "messages/money_text.hpp"
 #include "node/client/reconciliation_result.hpp"
-#include "node/operations/money_for_people.hpp"
-#include "node/views/statement.hpp"
 
 namespace tally {
 namespace {
@@ -26,7 +23,7 @@ void book_with_value_date(const CommandLine& line, const FundsAsked& asked, Book
     throw CommandFailed(exit_usage, "--date records a withdrawal that was already paid. Leave out --immediate and --payee.");
   AmendBooks command = dated_amendment(line, key_or_fresh(asked.key), kind, asked.date);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
-  command.amount = transfer_amount(asked.amount, "AMOUNT");
+  command.amount = parsed<Money>(asked.amount, "AMOUNT");
   const auto node = kind == BookingKind::deposit ? open_node(line.where) : open_account(line.where);
   if (kind == BookingKind::withdrawal) reconcile_for_seal(*node, "", line.producer());
   submit_payment_and_print(line, *node, command, !asked.key.empty(), asked.another, asked.keep_cash);
@@ -46,17 +43,9 @@ void deposit(const CommandLine& line, const FundsAsked& asked) {
   DepositFunds command;
   command.key = key_or_fresh(asked.key);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
-  command.amount = transfer_amount(asked.amount, "AMOUNT");
+  command.amount = parsed<Money>(asked.amount, "AMOUNT");
   const auto node = open_node(line.where);
   submit_payment_and_print(line, *node, command, !asked.key.empty(), asked.another, asked.keep_cash);
-}
-
-// A mistyped amount would close all positions.
-void confirm_sale_of_everything(const CommandLine& line, const WithdrawFunds& command) {
-  for (const InvestorStatement& own : present_statement(open_journal(line.where), line.where).investors)
-    if (own.investor == command.investor && own.virtual_capital < command.amount &&
-        !answers_yes("This investor has only " + money_for_people(own.virtual_capital) + ". Sell and withdraw everything?"))
-      throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
 }
 
 void withdraw(const CommandLine& line, const FundsAsked& asked) {
@@ -64,11 +53,10 @@ void withdraw(const CommandLine& line, const FundsAsked& asked) {
   WithdrawFunds command;
   command.key = key_or_fresh(asked.key);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
-  command.amount = transfer_amount(asked.amount, "AMOUNT");
+  command.amount = parsed<Money>(asked.amount, "AMOUNT");
   command.immediate = asked.immediate;
   command.by = parsed<OperatorId>(line.by, "--by");
   command.payee = asked.payee;
-  if (asked.immediate && asked.key.empty() && !line.json && is_person_typing()) confirm_sale_of_everything(line, command);
   if (asked.immediate && print_fraction_notice(line, command.investor, command.amount) && asked.key.empty() && !line.json &&
       is_person_typing() && !answers_yes("Withdraw?"))
     throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");

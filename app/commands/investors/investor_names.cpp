@@ -4,7 +4,6 @@
 #include "actors/treasury/plans/plans.hpp"
 #include "app/commands/row_table.hpp"
 #include "app/commands/submit.hpp"
-#include "app/commands/typed_yes.hpp"
 #include "messages/money_text.hpp"
 #include "node/client/investor_ids.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -83,13 +82,12 @@ void resolve_investor_names(const SelectedCommand& command, const CommandLine& l
                                           .append(unknown)
                                           .append(" See `tally investor list`, or use `tally investor add`."));
     if (suggestion.empty()) continue;
-    const bool creates = creates_investor(command, option);
-    if (creates && !line.json && !command.has("--key") && is_person_typing()) {
-      if (!answers_yes("There is " + unknown + " Create a new investor '" + *text + "'?"))
-        throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
-    } else {
-      std::cerr << "tally: warning: there is " << unknown << (creates ? " This command creates a new one.\n" : "\n");
-    }
+    if (!command.known_options.contains("--as-typed"))
+      std::cerr << "tally: warning: there is " << unknown << '\n';
+    else if (creates_investor(command, option))
+      settle_doubts(line, {"there is " + unknown}, "Create a new investor '" + *text + "'?");
+    else
+      settle_doubts(line, {"there is " + unknown});
   }
 } catch (const NameError& error) {
   throw CommandFailed(exit_usage, std::string(error.what()) + '.');

@@ -5,8 +5,8 @@
 
 namespace tally {
 
-// Replaces each name in the command's options by its investor's id. If the command would create an investor, a user at a terminal
-// is asked first, and a script is warned of a similar one.
+// Replaces each name in the command's options by its investor's id. A command that is recorded must have an unknown
+// name confirmed if it resembles an existing one.
 void resolve_investor_names(const SelectedCommand& command, const CommandLine& line);
 
 void add_investor_list_command(Command group, CommandLine& line);

@@ -77,6 +77,8 @@ void import_opening_balances(const CommandLine& line, const OpeningImport& optio
                                options.allow_difference || options.broker.has_value()};
   OpeningPreview preview = preview_opening(*node, data, command, line.producer(), options.broker);
   std::ranges::copy(file.questions, std::back_inserter(preview.questions));
+  const Doubts doubts = preview.questions;
+  std::ranges::copy(file.notes, std::back_inserter(preview.questions));
   preview.reading = file.reading;
   if (!line.json && !preview.repeated) print_opening_preview(preview);
   if (options.dry_run) {
@@ -85,6 +87,7 @@ void import_opening_balances(const CommandLine& line, const OpeningImport& optio
     return;
   }
   if (!options.allow_difference) require_agreement(preview, "--allow-difference");
+  if (options.yes && !preview.repeated) settle_doubts(line, doubts);
   if (!options.yes && !preview.repeated) {
     node.reset();  // releases the data directory, so that a node can start during the prompt
     require_typed_yes("book these balances");

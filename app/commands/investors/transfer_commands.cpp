@@ -8,7 +8,6 @@
 #include "app/commands/investors/fund_command.hpp"
 #include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/submit.hpp"
-#include "app/commands/investors/transfer_amount.hpp"
 #include "files/time_text.hpp"
 #include "node/client/accounting_answers.hpp"
 #include "node/client/state_after.hpp"
@@ -95,7 +94,7 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
                           parsed<OperatorId>(line.by, "--by"),
                           options.transfer,
                           action,
-                          options.amount.empty() ? std::nullopt : std::optional(transfer_amount(options.amount, "--amount")),
+                          options.amount.empty() ? std::nullopt : std::optional(parsed<Money>(options.amount, "--amount")),
                           options.payee,
                           options.note};
   const TransfersState state = transfers_of(*node->journal(), node->account());
@@ -159,7 +158,7 @@ void add_transfer_steps(Command group, CommandLine& line) {
   const auto step = [&](const char* name, TransferAction action, const char* help, const char* example) {
     Command command = add_transfer_step(group, name, help, options, line);
     command.example(example).callback([options, action, &line] { advance_transfers(line, action, *options); });
-    if (action == TransferAction::send || action == TransferAction::confirm)
+    if (action == TransferAction::approve || action == TransferAction::send || action == TransferAction::confirm)
       command.add_option("MORE", options->more, "Further transfers. With --json, each result is one line");
     return command;
   };
@@ -273,7 +272,7 @@ void add_transfer_commands(Command app, CommandLine& line) {
   announce.callback([options, &line] {
     submit_and_print(line, AnnounceDeposit{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
                                            parsed<InvestorId>(options->investor, "INVESTOR"),
-                                           transfer_amount(options->amount, "AMOUNT"), options->reference});
+                                           parsed<Money>(options->amount, "AMOUNT"), options->reference});
   });
   add_transfer_steps(group, line);
   add_fund_command(group, line);

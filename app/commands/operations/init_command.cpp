@@ -99,6 +99,7 @@ void add_init_command(Command app, CommandLine& line) {
       .one_of({"paper", "real"});
   command.add_option("--keys", answers->keys, "Private file with the broker's keys, as `name: value` lines (default: a prompt)");
   command.add_option("--setting", answers->settings, "Setting of the adapter as KEY=VALUE, such as feed=sip. Repeatable.");
+  add_as_typed(command, line);
   command.add_flag("--fractional", answers->fractional, "Trade fractional shares at Alpaca. The account is then long-only.");
   command.add_option("--product", answers->products, "The broker's symbol, or NAME=SYMBOL. Repeatable, or separated by commas.");
   command.add_option("--strategy", answers->strategies,

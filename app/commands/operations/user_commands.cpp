@@ -98,7 +98,7 @@ void warn_of_unknown_investor(const CommandLine& line, const UserOptions& option
   if (options.role != "investor" || line.json || !data_directory(line.where).has_journal()) return;
   const OpenedJournal opened = open_journal(line.where);
   const std::set<InvestorId> investors = starting_point(*opened.journal, opened.account).investors;
-  if (investors.size() >= KnownInvestors::names_max || investors.contains(InvestorId(options.of))) return;
+  if (investors.size() >= known_investors_max || investors.contains(InvestorId(options.of))) return;
   const std::string nearest = similar_investor(options.of, investors);
   std::cerr << "tally: warning: the account has no deposit from an investor '" << options.of << "'. "
             << (nearest.empty() ? "" : "Did you mean '" + nearest + "'? ")

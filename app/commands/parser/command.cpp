@@ -26,12 +26,17 @@ struct HelpDetails {
   std::map<std::string, std::string> positional_names;  // registered name to displayed name, if they differ
   std::vector<SectionText> sections;
   std::map<const CLI::App*, std::map<std::string, std::string*>> investor_options;
+  std::map<const CLI::App*, std::vector<const std::string*>> amount_options;
   std::optional<std::string> only_command;
 };
 
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr auto amount_option_names =
+    std::to_array<std::string_view>({"AMOUNT", "--amount", "--approval-above", "--broker-amount", "--capital", "--high-water-mark",
+                                     "--loss-limit", "--loss-max", "--notional-max"});
 
 // An unset variable in a script must not select all investors, or generate a new idempotency key on every retry.
 std::string refuse_empty(const std::string& value) { return value.empty() ? "must not be empty" : ""; }
@@ -305,8 +310,10 @@ Option Command::add_option(const std::string& names, T& value, const std::string
   const std::string registered = registered_name(names);
   if (registered != names) details_->positional_names[registered] = names;
   CLI::Option* const option = app_->add_option(registered, value, what);
-  if constexpr (std::same_as<T, std::string>)
+  if constexpr (std::same_as<T, std::string>) {
     if (names == "INVESTOR" || names == "--investor") details_->investor_options[app_][names] = &value;
+    if (std::ranges::contains(amount_option_names, names)) details_->amount_options[app_].push_back(&value);
+  }
   if (names != "--reason") option->check(refuse_empty);  // an empty reason must never prevent a halt
   if (names == "--stop")  // an empty stop ratio is unreadable, and must not prevent an exit either
     option->transform([](const std::string& text) { return text.empty() ? std::string("empty") : text; });
@@ -386,7 +393,8 @@ void ArgumentParser::before_commands_with(const std::string& option, std::functi
   app_->parse_complete_callback([this, option, call = std::move(does)] {
     const CLI::App& command = reached(*app_);
     if (!command.get_option_no_throw(option)) return;
-    SelectedCommand selected{full_name(command), {}, details_->investor_options[&command]};
+    SelectedCommand selected{full_name(command), {}, details_->investor_options[&command], details_->amount_options[&command]};
+    for (const CLI::Option* known : command.get_options()) selected.known_options.insert(known->get_name());
     for (const CLI::Option* given : command.parse_order())
       for (const std::string& name : given->get_lnames()) selected.options.insert("--" + name);
     call(selected);

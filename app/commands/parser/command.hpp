@@ -78,6 +78,8 @@ struct SelectedCommand {
   std::string name;                  // such as "tally risk set"
   std::set<std::string> options{};  // those on the command line
   std::map<std::string, std::string*> investors{};  // the values of its investor options, which may be replaced
+  std::vector<const std::string*> amounts{};        // the values of its options for amounts of money
+  std::set<std::string> known_options{};            // all that it accepts
 
   bool has(const std::string& option) const { return options.contains(option); }
 };

@@ -16,7 +16,7 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
       "Test the signals in this file instead of a strategy. Columns: ts_utc, product, direction, stop_loss_ratio.");
   command
       .add_option("--signal-stamp", settings.signal_stamp,
-                  "Whether a signal's time is the open of the bar that it was computed from, or its end (default: end)")
+                  "Whether a signal's time is the open of the bar that it was computed from, or its end. Required if both are possible.")
       .one_of({"open", "end"});
   command.add_option("--plan", settings.plan,
                      "Test a plan: its file, the example sixty_forty, or with --data the name of one of the account's plans");

@@ -23,6 +23,9 @@ const no_response: Problem = {
 
 const no_read_response: Problem = { ...no_response, detail: 'The server did not respond.' }; // a read changes nothing
 
+/** The idempotency keys of the requests whose values the user has confirmed, after a denial as a possible typo. */
+const confirmed_keys = new Set<string>();
+
 /** Sends one request. A failure is thrown as a Problem. */
 export async function request<Result>(
   method: 'GET' | 'POST' | 'DELETE',
@@ -34,7 +37,8 @@ export async function request<Result>(
   if (method !== 'GET') headers['Content-Type'] = 'application/json';
   if (key) headers['Idempotency-Key'] = key;
   const sent = method === 'GET' ? undefined : JSON.stringify(body ?? {});
-  const answer = await fetch(`/v1${path}`, { method, headers, body: sent, credentials: 'same-origin' }).catch(() => undefined);
+  const flag = key && confirmed_keys.has(key) ? `${path.includes('?') ? '&' : '?'}as_typed=true` : '';
+  const answer = await fetch(`/v1${path}${flag}`, { method, headers, body: sent, credentials: 'same-origin' }).catch(() => undefined);
   if (!answer) throw method === 'GET' ? no_read_response : no_response;
   const parsed: unknown = await answer.json().catch(() => undefined);
   if (answer.ok) return parsed as Result;
@@ -63,6 +67,7 @@ export type RequestState<Result, Args extends unknown[]> = {
   problem: Problem | undefined;
   forget: () => void;
   mark_as_another?: () => void; // set after a denial as a duplicate. It marks the retry as a separate payment.
+  accept_as_typed?: () => void; // set after a denial as a possible typo. It confirms the values of the retry.
 };
 
 /**
@@ -74,16 +79,20 @@ export function useRequest<Result, Args extends unknown[]>(
 ): RequestState<Result, Args> {
   const [state, set_state] = useState<{ busy: boolean; answer?: Result; problem?: Problem }>({ busy: false });
   const unresolved = useRef<{ key: string; args: string }>();
+  const sent_args = useRef<string>();
+  const confirmed_args = useRef<string>();
   const latest = useRef(send);
   latest.current = send;
   const run = useCallback(async (...args: Args) => {
     const args_json = JSON.stringify(args);
     const key = unresolved.current?.args === args_json ? unresolved.current.key : new_key();
     unresolved.current = { key, args: args_json };
+    sent_args.current = args_json;
+    if (confirmed_args.current === args_json) confirmed_keys.add(key);
     set_state({ busy: true });
     try {
       const answer = await latest.current(key, ...args);
-      unresolved.current = undefined;
+      unresolved.current = confirmed_args.current = undefined;
       set_state({ busy: false, answer });
       return answer;
     } catch (thrown) {
@@ -93,8 +102,15 @@ export function useRequest<Result, Args extends unknown[]>(
       return undefined;
     }
   }, []);
-  const forget = useCallback(() => set_state({ busy: false }), []);
-  return { run, busy: state.busy, answer: state.answer, problem: state.problem, forget };
+  const forget = useCallback(() => {
+    confirmed_args.current = undefined;
+    set_state({ busy: false });
+  }, []);
+  const accept_as_typed = (): void => {
+    confirmed_args.current = sent_args.current;
+  };
+  const is_doubted = state.problem?.rule === 'POSSIBLE_TYPO';
+  return { run, busy: state.busy, answer: state.answer, problem: state.problem, forget, ...(is_doubted && { accept_as_typed }) };
 }
 
 /** Like useRequest, for a command that may book a payment. `pay` sends it with the payment's flags. */

@@ -10,6 +10,7 @@
 #include "files/time_text.hpp"
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
+#include "app/gateway/api/request_doubts.hpp"
 #include "app/gateway/api/signal_deliveries.hpp"
 #include "app/gateway/api/user_policy.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
@@ -139,6 +140,7 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
   if (const auto* change = get_if<SetTransferPolicy>(&command)) refuse_lockout(context, change->policy);
   if (std::holds_alternative<ClosePeriod>(command))
     throw BadRequest("the server computes this command. Close a period with POST /v1/accounts/{account}/periods");
+  refuse_doubtful_command(context, account, command);
   // Mark the change as an investor's, whatever the request claims, so that the operator's limits on its terms apply.
   if (rights_of(context.who.role).changes != Reach::all) {
     if (auto* change = get_if<ChangeSubscription>(&command)) change->by_investor = true;
@@ -179,7 +181,7 @@ HttpAnswer submit_with_account_in_body(RequestContext& context) {
   if (!context.body.is_object() || !context.body.get_object().contains("account"))
     throw BadRequest("$.account: required field is missing. GET /v1/accounts lists the accounts");
   json::object body = context.body.get_object();
-  RequestParameters named;
+  RequestParameters named = context.named;
   named.set("account", std::string(body.at("account").is_string() ? std::string_view(body.at("account").get_string()) : ""));
   body.erase("account");
   const json::value command_body(std::move(body));
@@ -311,23 +313,53 @@ std::vector<Action> command_actions() {
        type_of<CommandTold>(),
        command,
        {{"another", "true: the payment is a separate one, although it resembles a booked one"},
-        {"keep_cash", "true: no plan invests the deposit"}}},
-      {"POST", "/v1/commands", "Submit a command, with the account named in the body", Access::operators_and_owners, any,
-       type_of<CommandTold>(), submit_with_account_in_body},
+        {"keep_cash", "true: no plan invests the deposit"},
+        as_typed_parameter()}},
+      {"POST",
+       "/v1/commands",
+       "Submit a command, with the account named in the body",
+       Access::operators_and_owners,
+       any,
+       type_of<CommandTold>(),
+       submit_with_account_in_body,
+       {as_typed_parameter()}},
       {"POST", "/v1/accounts/{account}/signals", "Send a signal (the body has the fields of SendSignal)",
        Access::operators_and_owners, any, type_of<CommandTold>(), submit_signal_request},
-      {"POST", "/v1/accounts/{account}/deposits", "Announce a deposit to the operators (investors only)",
-       Access::operators_and_owners, type_of<DepositAnnounced>(), nullptr, announce_deposit},
-      {"POST", "/v1/accounts/{account}/withdrawals",
+      {"POST",
+       "/v1/accounts/{account}/deposits",
+       "Announce a deposit to the operators (investors only)",
+       Access::operators_and_owners,
+       type_of<DepositAnnounced>(),
+       nullptr,
+       announce_deposit,
+       {as_typed_parameter()}},
+      {"POST",
+       "/v1/accounts/{account}/withdrawals",
        "Withdraw free cash, and then the idle cash of subscriptions (the body has the fields of WithdrawFunds)",
-       Access::operators_and_owners, any, type_of<CommandTold>(), withdraw_with_idle_cash},
-      {"POST", "/v1/accounts/{account}/facts", "Book a dividend, split, charge or other fact by its dates", Access::operators,
-       type_of<FactToBook>(), type_of<CommandTold>(), submit_booking<parse_fact_request>},
+       Access::operators_and_owners,
+       any,
+       type_of<CommandTold>(),
+       withdraw_with_idle_cash,
+       {as_typed_parameter()}},
+      {"POST",
+       "/v1/accounts/{account}/facts",
+       "Book a dividend, split, charge or other fact by its dates",
+       Access::operators,
+       type_of<FactToBook>(),
+       type_of<CommandTold>(),
+       submit_booking<parse_fact_request>,
+       {as_typed_parameter()}},
       {"POST", "/v1/accounts/{account}/facts/preview", "Show a fact's result and signs of a typing error, and record nothing",
        Access::operators, type_of<FactToBook>(), type_of<published::BookingPreview>(),
        preview_booking_request<parse_fact_request>},
-      {"POST", "/v1/accounts/{account}/reversals", "Reverse a booking of any kind", Access::operators,
-       type_of<BookingToReverse>(), type_of<CommandTold>(), submit_booking<parse_reversal_request>},
+      {"POST",
+       "/v1/accounts/{account}/reversals",
+       "Reverse a booking of any kind",
+       Access::operators,
+       type_of<BookingToReverse>(),
+       type_of<CommandTold>(),
+       submit_booking<parse_reversal_request>,
+       {as_typed_parameter()}},
       {"POST", "/v1/accounts/{account}/reversals/preview", "Show a reversal's result, and record nothing", Access::operators,
        type_of<BookingToReverse>(), type_of<published::BookingPreview>(), preview_booking_request<parse_reversal_request>},
       {"POST", "/v1/accounts/{account}/drifts/preview", "Show who would bear a drift (the body has the fields of ResolveDrift)",

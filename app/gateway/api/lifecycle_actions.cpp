@@ -4,6 +4,7 @@
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
 #include "app/gateway/api/new_investor.hpp"
+#include "app/gateway/api/request_doubts.hpp"
 #include "app/gateway/api/uploaded_table.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
@@ -89,11 +90,14 @@ HttpAnswer opening_balances_response(RequestContext& context) {
   const std::string producer = "console:" + context.who.name;
   OpeningPreview preview = preview_opening(*node, context.data, command, producer);
   std::ranges::copy(file.questions, std::back_inserter(preview.questions));
+  const Doubts doubts = preview.questions;
+  std::ranges::copy(file.notes, std::back_inserter(preview.questions));
   preview.reading = file.reading;
   const NoticeWriter writer = notice_writer(context.mirrors, node->account(), context.who);
   for (std::string& question : preview.questions) question = writer.text(question);
   if (table.dry_run.value_or(false)) return json_response(preview);
   if (!command.allow_difference) require_agreement(preview, "allow_difference");
+  if (!preview.repeated) refuse_doubtful_request(context, doubts);
   book_opening(*node, command, producer, preview);
   if (preview.booked) name_imported_investors(*node, command, file, producer);
   return json_response(preview);
@@ -114,12 +118,12 @@ std::vector<Action> lifecycle_actions() {
   using api::type_of;
   return {
       {"POST", "/v1/accounts/{account}/investors", "Add an investor with a first deposit and a plan. An existing name is refused",
-       Access::operators, type_of<NewInvestor>(), type_of<CommandTold>(), add_new_investor},
+       Access::operators, type_of<NewInvestor>(), type_of<CommandTold>(), add_new_investor, {as_typed_parameter()}},
       {"POST", "/v1/accounts/{account}/investors/preview", "Show a new investor's id and expected trades", Access::operators,
        type_of<NewInvestor>(), type_of<InvestorPreview>(), preview_new_investor},
       {"POST", "/v1/accounts/{account}/opening-balances",
        "Compare opening balances with the broker, and book all or none of them", Access::operators, type_of<OpeningTable>(),
-       type_of<OpeningPreview>(), opening_balances_response},
+       type_of<OpeningPreview>(), opening_balances_response, {as_typed_parameter()}},
       {"POST", "/v1/accounts/{account}/deposit-tables", "Preview a table of deposits, or book all its new rows or none",
        Access::operators, type_of<DepositsToBook>(), type_of<DepositTable>(), deposit_table_response},
       {"POST", "/v1/accounts/{account}/close-investor",

@@ -9,6 +9,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
+#include "app/gateway/api/request_doubts.hpp"
 #include "node/client/investor_ids.hpp"
 
 namespace tally {
@@ -65,6 +66,9 @@ HttpAnswer add_new_investor(RequestContext& context) {
   const std::scoped_lock lock(adding);
   const auto [deposit, name, follow_plan] = checked_first_deposit(context);
   const Symbol account = account_from_path(context);
+  refuse_doubtful_request(context, context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    return doubts_about_new_investor(mirror.states().state<Treasury>(account), deposit.investor);
+  }));
   if (!follow_plan.plan.empty()) return json_response(submit_command(context, account, follow_plan));
   const CommandTold response = submit_command(context, account, deposit);
   if (name == deposit.investor.text()) return json_response(response);

@@ -107,7 +107,7 @@ class OpeningReader : InvestorTable {
           (known == "cash" && key.find(known) != std::string::npos))
         table_.fail(InputProblem::missing_column, "column '" + name + "' is not known, but looks like '" + std::string(known) +
                                                       "'. Use one column of that name, or remove this one");
-    questions_.push_back("column '" + name + "' is ignored");
+    result_.notes.push_back("column '" + name + "' is ignored");
   }
 
   // A cell such as "n/a" is not silently read as zero, because it may be a placeholder for an unknown amount.

@@ -25,6 +25,7 @@ struct OpeningFile {
   std::map<InvestorId, std::string> names{};  // the names as written, if they differ from the id
   std::vector<std::string> questions{};       // warnings about possible typos
   TableReading reading{};
+  std::vector<std::string> notes{};  // about ignored columns
 };
 
 // Throws InputError.

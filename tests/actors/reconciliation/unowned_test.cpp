@@ -225,11 +225,12 @@ TEST_CASE("A drift cannot be assigned at a price that would overflow its value o
   CHECK(refused(books.resolve(coins, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
 }
 
-TEST_CASE("A position drift can be assigned at a price of zero") {
+TEST_CASE("A position drift can be assigned at a price of zero, but not below") {
   DriftAccount books;
   const std::uint64_t drift = only<DriftDetected>(books.mismatch("e1", -5)).drift;
   CHECK_THAT(refused(books.resolve(drift, SubscriptionId("sub-1"), {})),
              ContainsSubstring("Specify both a subscription and a price"));
+  CHECK_THAT(refused(books.resolve(drift, SubscriptionId("sub-1"), {}, Price::whole(-5))), ContainsSubstring("negative price"));
   CHECK(has<DriftResolved>(books.resolve(drift, SubscriptionId("sub-1"), {}, Price{})));
 }
 

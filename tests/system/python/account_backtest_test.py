@@ -89,7 +89,7 @@ class AccountBacktest(ProgramTest):
                    "--risk=1", "--leverage=1", "--stop-required=false")
         self.assertIn("--signals tips=FILE", " ".join(self.backtest()["warnings"]))
         self.write("tips.csv", "ts_utc,product,direction\n2024-01-03T00:00:00Z,AAA,long\n")
-        self.backtest("--signals=tips=tips.csv")
+        self.backtest("--signals=tips=tips.csv", "--signal-stamp=end")
         self.assertEqual(len(self.buys("price")), 2)
         self.write("fee.yaml", (self.folder / "out/config.yaml").read_text() + "broker: {products: [{product: AAA, feeRate: 1}]}")
         self.write("hours.csv", "time,open,high,low,close,volume\n2024-01-02T10:00Z,1,1,1,1,1\n2024-01-02T11:00Z,1,1,1,1,1\n")

@@ -47,8 +47,24 @@ class SignalFiles(BacktestTest):
         for time, day in [("2024-01-02T00:00:00Z", 1), ("2024-01-02T15:00:00Z", 2), ("2024-01-07T12:00:00Z", 5)]:
             with self.subTest(time=time):
                 self.write("signals.csv", f"ts_utc,product,direction\n{time},X,long\n")
-                self.backtest("--bars", "X=x.csv", "--signals", "signals.csv")
+                self.backtest("--bars", "X=x.csv", "--signals", "signals.csv", "--signal-stamp", "end")
                 self.assertEqual([row["ts_utc"][:10] for row in self.rows("trades.csv")], [DAYS[day]])
+
+    def test_signals_that_may_have_their_bars_timestamps_are_refused_until_their_times_are_explained(self):
+        hours = [f"{day}T{hour:02}:00:00Z" for day in DAYS[:5] for hour in range(9, 16)]
+        closes = [f"{day}T{hour:02}:00:00Z" for day in DAYS[:5] for hour in range(10, 17)]
+        events = [time.replace(":00:00", f":{7 * n % 59 + 1:02}:{n + 1:02}") for n, time in enumerate(hours)]
+        self.write("x.csv", "time,open,high,low,close,volume\n" + "".join(f"{time},100,100,100,100,1000000\n" for time in hours))
+        arguments = "--bars", "X=x.csv", "--bars", "Y=x.csv", "--signals", "signals.csv"
+        for name, times, is_refused in (("all", hours, True), ("one", hours[3:4], True), ("most", hours[:9] + events[20:23], True),
+                                        ("finer", sorted(hours + [time.replace(":00:", ":30:") for time in hours]), True),
+                                        ("closes", closes, False), ("events", events, False), ("dates", DAYS[:4], False)):
+            with self.subTest(name):
+                self.write("signals.csv", f"ts_utc,product,direction\n{events[0]},X,1\n" +
+                           "".join(f"{time},Y,{n % 2}\n" for n, time in enumerate(times)))
+                if is_refused:
+                    self.assertIn("--signal-stamp", self.refusal(*arguments))
+                self.backtest(*arguments, *["--signal-stamp", "end"] * is_refused)
 
     def test_a_midnight_signal_timestamp_on_daily_bars_is_read_as_a_date(self):
         self.prices("x.csv", range(100, 110))

@@ -78,13 +78,11 @@ class FirstBacktest(ProgramTest):
                                  "close": [100, 100, 110, 110, 110, 110], "volume": 10**6}, index=times)
         risen = bars.close > 100
         table = risen.astype(int).to_frame("direction")
-        for signals, options, price, warns in ((risen, {}, 110.01, False), (table, {}, 110.01, False),
-                                               (table.rename_axis("ts_utc"), {}, 100.01, True),
-                                               (table, {"signal_stamp": "open"}, 110.01, False),
-                                               (table, {"signal_stamp": "end"}, 100.01, False),
-                                               (table.shift(freq="h"), {}, 110.01, False)):
-            result = tallystick.backtest(bars=bars, signals=signals, options=options)
-            self.assertEqual((list(result.trades.price), "looks ahead" in str(result.run)), ([price], warns))
+        for signals, options, price in ((risen, {}, 110.01), (table, {}, 110.01), (table, {"signal_stamp": "open"}, 110.01),
+                                        (table, {"signal_stamp": "end"}, 100.01), (table.shift(freq="h"), {}, 110.01)):
+            self.assertEqual(list(tallystick.backtest(bars=bars, signals=signals, options=options).trades.price), [price])
+        with self.assertRaisesRegex(tallystick.BacktestError, "signal_stamp"):
+            tallystick.backtest(bars=bars, signals=table.rename_axis("ts_utc"))
         with self.assertRaisesRegex(TypeError, "Pass prices as bars="):
             tallystick.backtest(bars, signals=bars.iloc[:, 0] > 0)
         with self.assertRaisesRegex(ValueError, "row numbers"):

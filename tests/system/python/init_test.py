@@ -162,6 +162,7 @@ class WithoutBroker(InitTest):
         self.assertIn("The earlier installation stays in use", messages())
 
     def test_a_demo_account_is_flagged_at_every_start(self):
+        self.tally("investor", "deposit", "ann", 100)
         for starts in (1, 2):
             node = self.start_node("data")
             self.assertIn("DEMO ACCOUNT", self.run_tally("status").stderr)

@@ -173,26 +173,22 @@ class Notebook(ProgramTest):
                     self.assertEqual(self.filled_rows_of_column(table, changes_of(risen), is_saved, options=options),
                                      list(table.Open.iloc[rows_after_changes(risen)] - 1000))
 
-    def test_a_signal_in_ts_utc_at_the_start_of_a_session_fills_at_that_open_with_a_warning(self):
+    def test_a_signal_in_ts_utc_at_the_start_of_a_session_fills_at_that_open_once_confirmed(self):
         bars = prices(pandas.date_range("2024-03-04", periods=96, freq="60min", name="ts_utc")).between_time("09:00", "15:00")
         few = pandas.DataFrame({"direction": [1, 0, 1]}, index=bars.index[[1, 7, 10]])
         for is_saved in False, True:
-            self.assertEqual(self.filled_rows_of_column(bars, few, is_saved), [10, 33, 36])
-        self.assertEqual(self.printed.getvalue().count("may look ahead"), 2)
+            with self.assertRaisesRegex(tallystick.BacktestError, "signal_stamp"):
+                self.filled_rows_of_column(bars, few, is_saved)
+            self.assertEqual(self.filled_rows_of_column(bars, few, is_saved, options={"signal_stamp": "end"}), [10, 33, 36])
 
-    def test_ambiguous_timestamps_get_a_strong_warning_if_the_signals_predict_later_prices(self):
+    def test_ambiguous_timestamps_are_refused(self):
         for seed, (step, rule) in enumerate((("60min", "60min"), ("60min", "240min"), ("1D", "1D"), ("1D", "3D"))):
             bars = prices(pandas.date_range("2021-03-01", periods=320, freq=step, tz="UTC", name="ts_utc"), seed)
             risen = bars.Close.resample(rule).last() > bars.Open.resample(rule).first()
             for is_saved, signals in (False, changes_of(risen).iloc[1:]), (True, changes_of(~risen).assign(product="main")):
                 with self.subTest(seed=seed, step=step, rule=rule, is_saved=is_saved):
-                    warned = self.printed.getvalue().count("almost certainly look ahead")
-                    self.filled_rows_of_column(bars, signals, is_saved)
-                    self.assertEqual(self.printed.getvalue().count("almost certainly look ahead"), warned + 1)
-                    closes = signals.shift(freq=rule)
-                    self.assertEqual(self.filled_rows_of_column(bars, closes, is_saved),
-                                     self.filled_rows_of_column(bars, closes, is_saved, options={"signal_stamp": "end"}))
-                    self.assertEqual(self.printed.getvalue().count("almost certainly look ahead"), warned + 1)
+                    with self.assertRaisesRegex(tallystick.BacktestError, "signal_stamp"):
+                        self.filled_rows_of_column(bars, signals, is_saved)
 
     def test_sparse_signals_are_refused_if_they_label_longer_periods_but_accepted_if_they_label_bars(self):
         bars = prices(pandas.date_range("2021-01-04", periods=24 * 360, freq="60min", tz="UTC"))

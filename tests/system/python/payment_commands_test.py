@@ -29,17 +29,20 @@ class Payments(AccountTest):
             self.assertEqual(refused.returncode, 2)
             self.assertIn(text, refused.stderr)
 
-    def test_a_terminal_asks_before_it_creates_an_investor_and_a_script_is_warned(self):
+    def test_a_terminal_asks_before_it_creates_an_investor_and_a_script_is_refused(self):
         terminal = Terminal(self, "investor", "deposit", "bob", "5", "--data", "data")
         terminal.answer(("Create a new investor 'bob'?", ""))
         terminal.expect("Nothing was changed")
+        self.fails("investor deposit bob 5", 3, "bob-lee")
         self.assertNotIn("bob", self.equity())
-        self.fails("investor deposit bob 5", 0, "bob-lee")
+        terminal = Terminal(self, "investor", "deposit", "bob", "5", "--data", "data")
+        terminal.answer(("Create a new investor 'bob'?", "y"))
+        terminal.expect("retry safely")
         self.assertEqual(self.equity()["bob"], 5)
 
     def test_a_terminal_asks_before_it_withdraws_more_than_the_equity(self):
         terminal = Terminal(self, "investor", "withdraw", "bob-lee", "5000", "--immediate", "--data", "data")
-        terminal.answer(("Sell and withdraw everything?", ""))
+        terminal.answer(("Continue as typed?", ""))
         terminal.expect("Nothing was changed")
         self.assertEqual(self.equity()["bob-lee"], 1000)
 

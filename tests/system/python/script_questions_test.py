@@ -23,13 +23,12 @@ class Questions(AccountTest):
         self.shell.enter("sh script.sh")
 
     def test_a_script_gets_none_of_the_later_questions(self):
-        self.run_script(MISTYPED,
+        self.run_script(f"{MISTYPED} --as-typed",
                         "tally transfer policy --on", "tally transfer announce bob-lee 300", "tally transfer confirm 2",
                         "tally investor deposit bob-lee 300 --key second",
                         "tally fact split SPY 2:1",
-                        "tally investor withdraw bob 5000 --immediate")
+                        "tally investor withdraw bob 5 --immediate")
         self.shell.expect_exit(0)
-        self.assertIn("Did you mean bob-lee", self.shell.screen)
         self.assertEqual(self.equity(), {"bob": 0, "bob-lee": 1600})
 
     def test_a_script_still_gets_the_questions_that_came_with_its_commands(self):
@@ -42,12 +41,11 @@ class Questions(AccountTest):
         for wrapper in ["", "timeout --foreground 60", "timeout 60"] + ["sudo -E env PATH=$PATH"] * self.can_use_sudo():
             with self.subTest(wrapper):
                 self.shell.enter(f"{wrapper} tally investor withdraw bob-lee 5000 --immediate")
-                self.shell.answer(("Sell and withdraw everything?", "n"))
+                self.shell.answer(("Continue as typed?", "n"))
                 self.shell.expect_exit(1)
                 self.run_script(f"{wrapper} tally investor withdraw bob-lee 5000 --immediate")
-                self.shell.expect_exit(0)
-                self.assertEqual(self.equity(), {"bob-lee": 0})
-                self.settled("investor", "deposit", "bob-lee", "1000", "--another")
+                self.shell.expect_exit(3)
+                self.assertEqual(self.equity(), {"bob-lee": 1000})
 
     @staticmethod
     def can_use_sudo():
@@ -55,12 +53,12 @@ class Questions(AccountTest):
 
     def test_a_background_job_and_a_python_script_are_not_asked(self):
         self.shell.enter(f"{MISTYPED} & wait $!")
-        self.shell.expect_exit(0)
-        self.shell.enter("python3 -c 'import subprocess; subprocess.check_call(\"tally investor deposit lee 7\".split())'")
-        self.shell.expect_exit(0)
+        self.shell.expect_exit(3)
+        self.shell.enter("python3 -c 'import subprocess; exit(subprocess.call(\"tally investor deposit lee 7\".split()))'")
+        self.shell.expect_exit(3)
         self.run_script("setsid --wait tally investor deposit bob-le 9")
-        self.shell.expect_exit(0)
-        self.assertEqual(self.equity(), {"bob": 5, "bob-le": 9, "bob-lee": 1000, "lee": 7})
+        self.shell.expect_exit(3)
+        self.assertEqual(self.equity(), {"bob-lee": 1000})
 
     def test_a_person_is_asked_about_a_new_name_only_if_a_similar_one_exists(self):
         self.shell.enter(MISTYPED)

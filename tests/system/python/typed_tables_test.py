@@ -16,7 +16,7 @@ class TypedTables(Fund):
         result = json.loads(self.import_table(
             "Name,Cash (USD),Ticker,Shares,Avg Price,Cost Basis,Purchase Date,Email\n"
             'Ann Lee,"$1,000.50",spy,10,$120,1200,03/06/2024,a@example.org\nAnn Lee,-,SPY,10,1900,,25/06/2024,\n'
-            "Bjørn O'Neil,500 USD,-,-,n/a,,n/a,\n", "--json"))
+            "Bjørn O'Neil,500 USD,-,-,n/a,,n/a,\n", "--json", "--as-typed"))
         self.assertEqual(self.equity(), {"ann-lee": 5000.5, "bjorn-o-neil": 500})
         self.assertRegex(json.dumps(result["investors"][0]), "2024-06-03|1717372800")
         self.assertRegex(" ".join(result["questions"]),

@@ -37,7 +37,8 @@ class Unoptimized(ProgramTest):
     def test_an_unoptimized_node_logs_a_warning(self):
         for folder, data in (QUICK, "quick"), (BUILD, "optimized"):
             with open(self.folder / f"{data}.log", "w") as log:
-                node = subprocess.Popen([folder / "tallyd", "--data", data], cwd=self.folder, stderr=log)
+                node = subprocess.Popen([folder / "tallyd", "--data", data, "--profile", ROOT / "cfg/default.yaml"],
+                                        cwd=self.folder, stderr=log)
             self.addCleanup(self.kill, node)
             self.eventually(lambda: b" runs in " in contents(log.name))
             self.assertEqual(b"is unoptimized" in contents(log.name), folder == QUICK)

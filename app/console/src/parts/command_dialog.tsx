@@ -26,7 +26,7 @@ export function CommandDialog({
   confirm: string;
   done?: string; // shown above the server's own description of the outcome
   afterwards?: ReactNode; // shown below the server's description
-  request: Pick<RequestState<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget' | 'mark_as_another'>;
+  request: Omit<RequestState<Outcome, []>, 'run'>;
   send: (preview?: Previewed) => void;
   close: () => void;
   children?: ReactNode;

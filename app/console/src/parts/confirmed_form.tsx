@@ -1,7 +1,6 @@
 // A form that moves money, in two steps: the user fills it in, then confirms a summary. Nothing is sent before the confirmation.
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
-import { post_to_account, useRequest } from '../request';
-import type { Problem } from '../wire';
+import { post_to_account, useRequest, type RequestState } from '../request';
 import { Preview, type Previewed, type PreviewRequest } from './booking_preview';
 import { ErrorNotice } from './shown';
 
@@ -17,7 +16,7 @@ export function ConfirmedForm({
   preview?: PreviewRequest; // it must succeed before the user can confirm
   confirm: string; // the label of the second step's button
   send: (preview?: Previewed) => void;
-  request: { busy: boolean; problem: Problem | undefined; forget: () => void; mark_as_another?: () => void };
+  request: Omit<RequestState<unknown, []>, 'run' | 'answer'>;
   children?: ReactNode; // without fields, the form starts at its summary
 }): JSX.Element {
   const [reviewing, set_reviewing] = useState(!children);
@@ -31,7 +30,10 @@ export function ConfirmedForm({
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (!summary || request.busy) return;
-    if (reviewing && !blocked) send(preview_request.answer);
+    if (reviewing && !blocked) {
+      request.accept_as_typed?.();
+      send(preview_request.answer);
+    }
     if (!reviewing) load_preview();
     set_reviewing(true);
   };
@@ -85,7 +87,7 @@ export function ConfirmedForm({
           </button>
         )}
         <button className="main" disabled={blocked} onClick={(event) => event.detail > 1 && event.preventDefault()}>
-          {confirm}
+          {request.accept_as_typed ? 'It is correct' : confirm}
         </button>
       </div>
     </form>

@@ -11,7 +11,9 @@ import { ReadingSummary, TableProblem, type TableUpload } from '../parts/table_r
 
 const example = 'investor,cash,product,quantity,cost,date\nann,10000,SPY,100,420.50,2024-06-03\nbob,25000';
 
-const send_table = (key: string, table: object): Promise<OpeningPreview> => post_to_account('/opening-balances', table, key);
+// The user confirms the preview, which shows every doubt.
+const send_table = (key: string, table: object): Promise<OpeningPreview> =>
+  post_to_account('/opening-balances?as_typed=true', table, key);
 
 export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
   const [upload, set_upload] = useState<TableUpload>({ base64: '' });
