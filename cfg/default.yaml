@@ -51,7 +51,7 @@ tradepicker:
   key: account                 # count positions per account, or per signal source with account_and_source
   maxOpenPositions: 3
   sellRequiresLong: false      # has no further effect: allowShort decides whether short entries are denied
-  allowShort: true             # short entries are counted, reserved and limited like long entries
+  allowShort: true             # all investors then share a shortfall from shorts; omit the key to be asked
   reserveOnOpen: true
   reservationTtlMs: 300000     # how long an approval stays reserved if its order is never submitted
 
@@ -60,7 +60,7 @@ limits:                        # risk limits for the whole account
   orderQuantityMax: 1000000
   orderNotionalMax: 20000000
   grossNotionalMax: 50000000   # sum over products of |position| x mark
-  leverageMax: 5               # gross notional / equity
+  leverageMax: 5               # gross notional / equity; above 1, all investors share a shortfall from leverage
   drawdownMax: 0.5             # fraction of peak equity, adjusted for deposits
   dailyLossMax: 1000000        # realized plus unrealized loss per UTC day
   markAgeMsMax: 120000         # entries are denied if the mark price is older than this

@@ -24,8 +24,19 @@ struct InterestTerms {
 };
 BOOST_DESCRIBE_STRUCT(InterestTerms, (), (currency, credit_rate, debit_rate, threshold, days_per_year))
 
+// The positions with which an investor can lose more than their equity. They are loans from the other investors.
+struct LoanKinds {
+  bool shorts = false;
+  bool leverage = false;
+
+  bool any() const { return shorts || leverage; }
+  bool operator==(const LoanKinds&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(LoanKinds, (), (shorts, leverage))
+
 struct AccountConfigured {
-  static constexpr About about{10, 3, Layer::system, "system.account", "account", 5, Speaker::shard, 6, {{{1, 5}, {2, 6}}}};
+  static constexpr About about{
+      10, 4, Layer::system, "system.account", "account", 5, Speaker::shard, 12, {{{1, 5}, {2, 6}, {6, 15}}}};
   AccountId account;
   VenueId venue;
   std::string currency;      // e.g. "USD"
@@ -41,11 +52,12 @@ struct AccountConfigured {
   std::vector<InterestTerms> interest{};                   // accrues daily
   bool awaits_postings = false;             // accrued interest and borrow fees wait for the broker's amount; false: paid monthly
   std::optional<InvestorId> charges_to{};   // bears account charges alone, usually the manager
+  LoanKinds needs_cover{};                  // the investors do not share their shortfall, so they need the close-out or a guarantor
 };
 BOOST_DESCRIBE_STRUCT(AccountConfigured, (),
                       (account, venue, currency, minimum_unit, reconcile_every_ms, reconcile_overlap_ms, guarantor,
                        price_jump_factor, cash_transit_ms, rate_age_ms_max, mark_age_ms_max, time_zone, interest, awaits_postings,
-                       charges_to))
+                       charges_to, needs_cover))
 
 enum class ContractKind : std::uint8_t { future, call, put };
 BOOST_DESCRIBE_ENUM(ContractKind, future, call, put)

@@ -104,15 +104,17 @@ struct PriceConfirmed {
 };
 BOOST_DESCRIBE_STRUCT(PriceConfirmed, (), (key, by, product, price, at))
 
-// The venue's permissions, passed to every subscription when they change, and to each new one while something is forbidden.
+// The permissions of the venue and of the operator. They are passed to every subscription when they change, and to each new one
+// while something is forbidden.
 struct VenuePermissionsApplied {
-  static constexpr About about{177, 1, Layer::ledger, "system.venue", "number", all_fields, Speaker::shard, 6};
+  static constexpr About about{177, 2, Layer::ledger, "system.venue", "number", 4, Speaker::shard, 12, {{{6, 4}}}};
   std::uint64_t number = 0;  // sequence number within the account
   bool allows_short = true;
   bool allows_credit = true;
   std::vector<SubscriptionId> subscriptions;  // ascending
+  LoanKinds uncovered{};                      // denied until an operator has chosen who covers a shortfall
 };
-BOOST_DESCRIBE_STRUCT(VenuePermissionsApplied, (), (number, allows_short, allows_credit, subscriptions))
+BOOST_DESCRIBE_STRUCT(VenuePermissionsApplied, (), (number, allows_short, allows_credit, subscriptions, uncovered))
 
 // An investor requests the treasury's clearance: before a withdrawal sells anything, and again before it is paid.
 struct PayoutRequested {

@@ -14,6 +14,16 @@ constexpr std::int64_t recent_price_age_ns_max = 120 * ns_per_s;
 
 Sized refused_entry(RuleId rule, const char* reason) { return {{}, rule, reason}; }
 
+Sized uncovered_entry() {
+  return refused_entry(rules::shortfall_uncovered,
+                       "a short or leveraged entry can cost the other investors money, and no operator has chosen who covers a "
+                       "shortfall. Run `tally protection close-out`, `tally protection guarantor INVESTOR` or `tally protection "
+                       "share`");
+}
+
+// A roll keeps an open position, so it lends nothing new.
+bool continues_position(const State& state) { return state.heard->rolls && !is_growing(state); }
+
 Ratio entry_leverage(const State& state) {
   return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Subscription::cash_entry_share);
 }
@@ -97,6 +107,14 @@ bool waits_for_more_money(const State& state, Price price, Quantity entry) {
          abs(notional(price, entry, state.multiplier)) < in_product_currency(state, state.costs.purchase_min);
 }
 
+bool lacks_cover(const State& state, Quantity position, Price price, Money capital) {
+  if (!state.uncovered.any() || continues_position(state)) return false;
+  if (position < Quantity{} && state.uncovered.shorts) return true;
+  if (!state.uncovered.leverage || entry_leverage(state) <= Ratio::whole(1)) return false;
+  const Price counted = exposure_price(state.contract, price, position < Quantity{});
+  return abs(notional(counted, position, state.multiplier)) > in_product_currency(state, capital);
+}
+
 Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
   if (!state.terms.active) return refused_entry(rules::inactive, "the subscription is inactive, so only exits are allowed");
@@ -105,6 +123,8 @@ Sized entry_refusal(const State& state, Price price, bool late, const Moment& mo
   if (state.ended) return refused_entry(rules::product_ended, "the product has expired or was delisted");
   if (signal.direction.value < 0 && !state.allows_short)
     return refused_entry(rules::short_not_allowed, "the venue does not allow short positions");
+  // A short is refused before it is sized, so that it takes no slot of its group.
+  if (signal.direction.value < 0 && state.uncovered.shorts && !continues_position(state)) return uncovered_entry();
   if (state.terms.stop_required && !signal.stop_loss_ratio)
     return refused_entry(rules::stop_required, "the subscription requires a stop_loss_ratio for every entry");
   if (signal.arrived_expired) return refused_entry(rules::entry_expired, "the signal arrived after its entry had expired");
@@ -133,7 +153,8 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
       return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
     const Quantity size = capped_after_split(state, attempt_size(state, sizing, will_convert));
     if (size == Quantity{}) return refused_entry(rules::below_min_lot, "the position size is less than one lot");
-    return {state.heard->direction.value > 0 ? size : -size, {}};
+    const Quantity position = state.heard->direction.value > 0 ? size : -size;
+    return lacks_cover(state, position, price, capital) ? uncovered_entry() : Sized{position, {}};
   } catch (const DecimalError&) {
     return refused_entry(rules::size_out_of_range, "the position size exceeds the largest supported quantity");
   }

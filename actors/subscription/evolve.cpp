@@ -216,6 +216,7 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
     state.resize.reset();
   const bool invested = held(state) != Quantity{} || outstanding(state) != Quantity{} || state.stage != Stage::none || state.pending;
   const std::optional<Time> expires_at = entry_expiry(state, signal);
+  if (signal.roll && exits) wishes::note_rolled_side(state);
   state.rolling = signal.roll && exits && ((!held_flat(state) && invested) || (state.ended && state.rolling));
   state.stage = wishes::stages_entries(state) && needs_entry(state, signal.direction) ? Stage::due : Stage::none;
   if (state.rolling) wishes::roll_pending_entry(state);
@@ -238,6 +239,7 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
   state.heard->while_inactive = !state.terms.active;
   state.heard->expires_at = expires_at;
   state.heard->has_window = signal.window.has_value();
+  state.heard->rolls = signal.roll && signal.direction.value == (state.rolled_short ? -1 : 1);
   state.heard->arrived_expired = expires_at && signal.received_at > *expires_at;
   state.flat_retries = 0;
   if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
@@ -250,6 +252,7 @@ void Subscription::evolve(State& state, const FlattenPositions& command) {
 void Subscription::evolve(State& state, const VenuePermissionsApplied& venue) {
   state.allows_short = venue.allows_short;
   state.allows_credit = venue.allows_credit;
+  state.uncovered = venue.uncovered;
 }
 
 void Subscription::evolve(State& state, const ShortfallUpdated& updated) { state.investor_insolvent = updated.amount > Money{}; }

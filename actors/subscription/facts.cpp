@@ -24,6 +24,7 @@ void end_product(State& state) {
   const bool invested = held(state) != Quantity{} || works(state) || state.stage != Subscription::Stage::none || state.pending;
   roll_pending_entry(state);
   if (state.stop && !state.rolling) state.stop->rolled_from = state.price;
+  note_rolled_side(state);
   state.rolling = state.rolling || (invested && !held_flat(state));
   state.ended = true;
   state.stage = Subscription::Stage::none;

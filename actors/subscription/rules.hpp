@@ -18,6 +18,7 @@ inline const RuleId vc_exhausted{Code::VC_EXHAUSTED};
 inline const RuleId below_min_lot{Code::BELOW_MIN_LOT};
 inline const RuleId size_out_of_range{Code::SIZE_OUT_OF_RANGE};
 inline const RuleId short_not_allowed{Code::SHORT_NOT_ALLOWED};
+inline const RuleId shortfall_uncovered{Code::SHORTFALL_UNCOVERED};
 inline const RuleId product_ended{Code::PRODUCT_ENDED};
 inline const RuleId currency_differs{Code::CURRENCY_DIFFERS};
 inline const RuleId rate_missing{Code::RATE_MISSING};
@@ -30,7 +31,7 @@ inline bool leaves_unsized(RuleId rule) {
   for (const RuleId known :
        {inactive, stale, stop_required, mark_missing, vc_exhausted, below_min_lot, size_out_of_range, short_not_allowed,
         product_ended, currency_differs, rate_missing, pair_missing, margin_insufficient, no_free_slot, conversion_failed,
-        entry_expired})
+        entry_expired, shortfall_uncovered})
     if (rule == known) return true;
   return false;
 }

@@ -10,7 +10,7 @@ Ratio leverage_after_withdrawal(const State& state) {
   constexpr std::int64_t excess_max = 100;  // times the limit; such a position has almost no equity
   const Ratio limit = leverage_allowed(state);
   const Quantity before = state.withdrawal->position_before;
-  const bool borrows = before < Quantity{} || limit > Ratio::whole(1);
+  const bool borrows = before < Quantity{} || (state.allows_credit && state.terms.leverage_max > Ratio::whole(1));
   if (!borrows || sign(before) != sign(state.position)) return limit;
   const Money capital = equity(state, state.price) - receivables(state) + state.withdrawal->released;
   const Money required = required_equity(state, before, state.price, limit);

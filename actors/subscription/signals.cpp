@@ -203,7 +203,8 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
     intent.open = in_whole_lots(state, intent.open > Quantity{} ? uncapped : -uncapped);
   intent.virtual_capital -= released;
   intent.target = state.position + intent.close;
-  const Quantity entry = affordable_part(state, std::exchange(intent.open, {}), intent.target, intent.virtual_capital);
+  Quantity entry = affordable_part(state, std::exchange(intent.open, {}), intent.target, intent.virtual_capital);
+  if (entry != Quantity{} && lacks_cover(state, intent.target + entry, state.price, intent.virtual_capital)) entry = {};
   if (await_quote(state, intent, entry, moment, out)) return;
   intent.open = within_cash(state, intent, entry);
   intent.target = state.position + intent.close + intent.open;

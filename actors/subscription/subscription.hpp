@@ -56,7 +56,7 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 16;
+  static constexpr int reducer_version = 17;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
@@ -101,6 +101,7 @@ struct Subscription {
     Quantity funded_size{};    // the most that is tried after the broker has reported insufficient funds; zero: no limit
     std::optional<Time> awaited_open{};  // the open for whose quote it waited last
     bool at_market = false;              // the patience of its limit or stop entry is over
+    bool rolls = false;                  // it moves an open position to the next contract
   };
 
   // The latest signal's entry, between two attempts. `heard->expires_at` is set.
@@ -222,6 +223,8 @@ struct Subscription {
     Quantity size_before_exit{};  // unsigned, while an exit is filled in part. It is wanted again if the source turns back
     bool exit_delayed = false;    // only brief obstacles have refused the exit so far, and no alert was raised
     Boxed<Resize> resize{};
+    LoanKinds uncovered{};      // entries that are denied, because nobody covers a shortfall
+    bool rolled_short = false;  // the side of the position that a roll or an expiry closed last
   };
 
   // The part of the state that cash_cap.cpp and the sizing of trades read.
@@ -420,7 +423,7 @@ struct Subscription {
 BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
                       (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive,
                        expires_at, arrived_expired, split_size, has_window, renewed, is_final, uncapped_size, funded_size,
-                       awaited_open, at_market))
+                       awaited_open, at_market, rolls))
 BOOST_DESCRIBE_STRUCT(Subscription::PendingEntry, (), (obstacle, target, retry_at))
 BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
@@ -436,7 +439,7 @@ BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit, closes_investor, by))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (),
                       (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection, entry_size, entry_accepted,
-                       size_before_exit, exit_delayed, resize))
+                       size_before_exit, exit_delayed, resize, uncovered, rolled_short))
 BOOST_DESCRIBE_ENUM(Subscription::ResizePhase, waiting, due, attempted, ended)
 BOOST_DESCRIBE_STRUCT(Subscription::Resize, (),
                       (kind, phase, number, key, by, at, intents_before, capital, surplus, minimum_unit, size, obstacle, waits,

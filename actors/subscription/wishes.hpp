@@ -84,6 +84,12 @@ struct Sized {
 };
 // The refusals that do not depend on the capital.
 Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment);
+// Whether an entry that leaves this position is a loan for which nobody covers a shortfall.
+bool lacks_cover(const State& state, Quantity position, Price price, Money capital);
+// Call it before a roll or an expiry replaces the latest signal.
+inline void note_rolled_side(State& state) {
+  if (!held_flat(state)) state.rolled_short = state.heard ? state.heard->direction.value < 0 : state.position < Quantity{};
+}
 // Sizes the latest signal's entry. With `will_convert`, the foreign cash that it holds now is no limit.
 Sized size_entry(const State& state, Price price, Money capital, bool late, const Moment& moment, bool will_convert = false);
 inline bool can_be_sized(const State& state) { return state.price != Price{} && (!state.foreign || state.foreign->rate != Price{}); }
@@ -192,9 +198,10 @@ void retry_exit(const State& state, const Moment& moment, Outlet& out);
 void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out,
                   OrderCause cause = {});
 
-// At a venue without credit, a loan could only come from the other investors.
+// At a venue without credit, a loan could only come from the other investors. They also bear a loan that nobody covers.
 inline Ratio leverage_allowed(const State& state) {
-  return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Ratio::whole(1));
+  const bool may_borrow = state.allows_credit && !state.uncovered.leverage;
+  return may_borrow ? state.terms.leverage_max : std::min(state.terms.leverage_max, Ratio::whole(1));
 }
 
 struct WithdrawalStep {

@@ -179,6 +179,7 @@ void Treasury::evolve(State& state, const AccountConfigured& account) {
   state.interest = account.interest;
   state.awaits_postings = account.awaits_postings;
   state.charges_to = account.charges_to;
+  state.instructions.needs_cover = account.needs_cover;
 }
 
 void Treasury::evolve(State& state, const ProductDefined& product) {
@@ -490,6 +491,7 @@ void Treasury::evolve(State& state, const VenuePermissionsApplied& applied) {
   state.permissions_applied = applied.number;
   state.allows_short = applied.allows_short;
   state.allows_credit = applied.allows_credit;
+  state.instructions.uncovered = applied.uncovered;
 }
 
 }  // namespace tally

@@ -11,6 +11,7 @@
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/protection/close_out.hpp"
+#include "actors/treasury/protection/shortfall_cover.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
 #include "actors/treasury/payouts/fractions.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
@@ -279,8 +280,10 @@ void Treasury::decide(const State& state, const PriceReached& reached, const Mom
 }
 
 void Treasury::decide(const State& state, const SubscriptionUpdated& updated, const Moment&, Out<Events>& out) {
-  if (updated.version != 1 || (state.allows_short && state.allows_credit)) return;
-  out(VenuePermissionsApplied{state.permissions_applied + 1, state.allows_short, state.allows_credit, {updated.subscription}});
+  const LoanKinds uncovered = state.instructions.uncovered;
+  if (updated.version != 1 || (state.allows_short && state.allows_credit && !uncovered.any())) return;
+  out(VenuePermissionsApplied{
+      state.permissions_applied + 1, state.allows_short, state.allows_credit, {updated.subscription}, uncovered});
 }
 
 void Treasury::decide(const State& state, const InvestorLedgerUpdated& update, const Moment& moment, Out<Events>& out) {
@@ -365,8 +368,9 @@ void Treasury::decide(const State& state, const ConfirmPrice& command, const Mom
 
 void Treasury::decide(const State& state, const VenuePermissionsReported& venue, const Moment&, Out<Events>& out) {
   if (venue.allows_short == state.allows_short && venue.allows_credit == state.allows_credit) return;
-  VenuePermissionsApplied applied{state.permissions_applied + 1, venue.allows_short, venue.allows_credit, {}};
-  for (const auto& [subscription, index] : state.subscription_index) applied.subscriptions.push_back(subscription);
+  VenuePermissionsApplied applied = permissions_for_all(state);
+  applied.allows_short = venue.allows_short;
+  applied.allows_credit = venue.allows_credit;
   out(std::move(applied));
 }
 

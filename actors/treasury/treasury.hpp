@@ -25,7 +25,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 14;
+  static constexpr int reducer_version = 15;
 
   using Inputs =
       inputs<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, ResizeRequested, ResizeEnded, ImportBalances, AmendBooks,

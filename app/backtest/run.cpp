@@ -194,9 +194,11 @@ void Run::begin(const MarketChunk& first) {
 void Run::set_up_account() {
   for (const ProductDefined& product : config_.profile.products) market_.define(product);
   for (Message& message : account_configuration(config_.profile)) {
-    // A jump would block rebalances until an operator confirms it. The price files were already checked for splits.
-    if (auto* account = get_if<AccountConfigured>(&message); account && !config_.plans.empty())
-      account->price_jump_factor = Ratio::whole(1'000'000'000);
+    if (auto* account = get_if<AccountConfigured>(&message)) {
+      account->needs_cover = {};  // no real money is lent
+      // A jump would block rebalances until an operator confirms it. The price files were already checked for splits.
+      if (!config_.plans.empty()) account->price_jump_factor = Ratio::whole(1'000'000'000);
+    }
     submit(std::move(message), "the profile");
   }
   if (const VenueReach& venue = config_.profile.venue_reach; !venue.allow_short || !venue.allow_credit)

@@ -105,14 +105,13 @@ std::string first_profile_text(const AccountPlan& plan) {
   write_plan_products(plan, out);
   out << "\ntradepicker: {maxOpenPositions: 10000}  # so large that products can be added\n"
       << "limits:  # fractions of the account's equity, so they follow deposits and profits\n"
-      << "  grossNotionalFractionMax: " << limits.exposure << '\n'
+      << "  grossNotionalFractionMax: " << limits.exposure
+      << "  # twice that of an entry, because fees and losses raise the leverage of a position\n"
       << "  orderNotionalFractionMax: " << 2 * limits.exposure
       << "  # a reversal closes one position and opens the next in one order\n"
       << "  dailyLossFractionMax: " << fraction(limits.daily_loss_percent) << '\n'
       << "  dailyLossHaltEnds: true  # at the end of the UTC day\n"
       << "  drawdownMax: " << fraction(limits.drawdown_percent) << '\n'
-      << "  leverageMax: " << limits.exposure
-      << "  # twice that of an entry, because fees and losses raise the leverage of a position\n"
       << "  positionMax: 1000000000000000000  # in units of any product, so the notional limits apply first\n"
       << "  orderQuantityMax: 1000000000000000000\n";
   if (plan.survey.has_delayed_quotes)

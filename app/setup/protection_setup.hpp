@@ -1,4 +1,4 @@
-// The questions of `tally init` on protective stops, the close-out and a guarantor. Each is off by default.
+// The questions of `tally init` on protective stops and on who covers a shortfall. Each protection is off by default.
 #pragma once
 
 #include "app/setup/account_plan.hpp"
@@ -6,7 +6,7 @@
 namespace tally {
 
 struct ProtectionAnswers {
-  std::string stop_multiple{}, close_out{}, guarantor{};
+  std::string stop_multiple{}, close_out{}, guarantor{}, share_shortfall{};
 };
 
 // Returns the profile with the chosen protection settings. `by` is recorded as the operator who gave the instructions.

@@ -11,7 +11,9 @@
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "messages/never_refused.hpp"
+#include "node/client/cascade_events.hpp"
 #include "node/config/profile.hpp"
+#include "node/operations/cover_task.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "node/core/failure.hpp"
 #include "node/views/plan_notes.hpp"
@@ -232,7 +234,8 @@ std::vector<PlanPart> parts_of_investor(AccountDryRun& trial, InvestorId investo
 bool may_concern_plans(const Message& command) {
   if (const auto* withdrawal = get_if<WithdrawFunds>(&command)) return withdrawal->immediate;
   return holds_one_of<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, DepositFunds, AmendBooks, AdvanceTransfer,
-                      AddSubscription, AllotCapital, ReinvestIncome, CollectFees>(command);
+                      AddSubscription, ChangeSubscription, AddGroup, AllotCapital, ReinvestIncome, CollectFees, SetInstructions>(
+      command);
 }
 
 std::vector<Phrase> plan_sentences(ShardReading& reading, Symbol account, const Message& command, const CommandAnswer& answer) {
@@ -249,6 +252,8 @@ std::vector<Phrase> plan_sentences(ShardReading& reading, Symbol account, const 
     lines.push_back(idle_allotment_sentence(reading, allotted->subscription));
   if (const auto* withdrawal = get_if<WithdrawFunds>(&command))
     lines.push_back(as_detail(later_sales_sentence(reading, sentence.treasury, *withdrawal)));
+  if (holds_one_of<SetPlan, ChangeSubscription>(command) || any_event(answer.cascade, is_a<VenuePermissionsApplied>))
+    if (const auto task = cover_task(reading, account)) lines.push_back(as_warning(task->text + " " + task->remedy));
   std::erase_if(lines, [](const Phrase& line) { return line.empty(); });
   lines.erase(std::ranges::unique(lines).begin(), lines.end());
   return lines;

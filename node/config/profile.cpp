@@ -57,7 +57,10 @@ void read_solvency_keys(YamlSection& section, AccountConfigured& account) {
   want_ms(section, "cashTransitMs", account.cash_transit_ms);
 }
 
-void read_account(YamlSection section, Profile& profile) {
+// Returns the key sharedShortfall, which overrides what the limits imply.
+std::optional<bool> read_account(YamlSection section, Profile& profile) {
+  std::optional<bool> shares_shortfall;
+  section.optional("sharedShortfall", shares_shortfall);
   profile.account.account = section.value<AccountId>("account");
   profile.account.currency = section.value<std::string>("currency");
   if (!section.optional("minimumUnit", profile.account.minimum_unit)) profile.account.minimum_unit = one_cent;
@@ -82,6 +85,7 @@ void read_account(YamlSection section, Profile& profile) {
   if (profile.account.minimum_unit <= Money{}) section.refuse("minimumUnit", "must be greater than zero");
   want_ms(section, "reconcileEveryMs", profile.account.reconcile_every_ms);
   want_ms(section, "reconcileOverlapMs", profile.account.reconcile_overlap_ms);
+  return shares_shortfall;
 }
 
 // All of it may be left out.
@@ -196,6 +200,9 @@ void read_limits(YamlSection limits, YamlSection picker, Profile& profile) {
   if (const auto wrong = invalid_equity_limit(profile.equity_limits)) limits.refuse(camel_case(wrong->field), wrong->why);
   limits.fill_optional(out, {"open_positions_max", "sell_requires_long", "allow_short", "reserve_on_open", "reservation_ttl_ms"});
   limits.finish();
+  // Only keys that the profile itself sets are a choice that all investors share a shortfall.
+  profile.account.needs_cover = {!picker.has("allowShort"), out.leverage_max <= Ratio::whole(1)};
+  if (!limits.has("leverageMax")) out.leverage_max = profile.equity_limits.gross_notional_fraction_max;
   picker.optional("maxOpenPositions", out.open_positions_max);
   picker.optional("sellRequiresLong", out.sell_requires_long);
   picker.optional("allowShort", out.allow_short);
@@ -380,12 +387,13 @@ StrategySetting read_strategy_setting(YamlSection section, const std::vector<Pro
 
 Profile profile_of(YamlSection top) {
   Profile profile;
-  read_account(top.section("account"), profile);
+  const std::optional<bool> shares_shortfall = read_account(top.section("account"), profile);
   top.optional("clock", profile.clock);
   read_venue(top.optional_section("venue"), profile);
   const NettingSettings netting = read_netting(top.optional_section("netting"));
   read_products(top, netting, profile);
   read_limits(top.optional_section("limits"), top.optional_section("tradepicker"), profile);
+  if (shares_shortfall) profile.account.needs_cover = {!*shares_shortfall && profile.limits.allow_short, !*shares_shortfall};
   if (top.has("budgets")) profile.budgets = read_budgets(top.section("budgets"));
   read_dedupe(top.optional_section("dedupe"), profile);
   read_supervision(top.optional_section("supervision"), profile.supervision);

@@ -9,6 +9,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "node/core/alert_causes.hpp"
+#include "node/operations/cover_task.hpp"
 
 namespace tally {
 namespace {
@@ -66,6 +67,8 @@ void add_refused_stops(const StopBook& book, AccountCondition& condition) {
 void add_protection(ShardReading& reading, Symbol account, const MarketView& market, AccountCondition& condition) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   const std::vector<MarkCaptured> marks = market.marks();
+  if (const auto task = cover_task(reading, account))
+    condition.tasks.push_back(problem_of(Code::SHORTFALL_UNCOVERED, task->text, "", task->remedy));
   ProtectionView& protection = condition.protection;
   condition.minimum_unit = treasury.minimum_unit;
   protection.instructions = treasury.instructions.in_force;

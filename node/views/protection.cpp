@@ -55,6 +55,13 @@ void PositionStop::set_price(Price newest) {
   distance = Ratio::from_units(static_cast<std::int64_t>(std::clamp<Int128>(units, -INT64_MAX, INT64_MAX)));
 }
 
+LoanKinds loans_awaiting_cover(ShardReading& reading, Symbol account) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  const LoanKinds uncovered = treasury.instructions.uncovered;
+  return {uncovered.shorts && treasury.allows_short && reading.state<RiskAuthority>(account).limits.allow_short,
+          uncovered.leverage && treasury.allows_credit};
+}
+
 std::vector<PositionStop> position_stops(ShardReading& reading, Symbol account, const std::vector<MarkCaptured>& marks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   const BrokerSessionState& session = reading.state<BrokerSession>(account);
@@ -110,9 +117,12 @@ ProtectionView protection_view(ShardReading& reading, const AccountBooks& books,
   marks.reserve(books.marks.size());
   for (const auto& [product, mark] : books.marks) marks.push_back(mark);
   const TreasuryState& treasury = reading.state<Treasury>(account);
-  ProtectionView view{treasury.instructions.in_force, position_stops(reading, account, marks),
-                      margin_rows(reading, account, marks), treasury.guarantor,
-                      investors_may_owe(treasury, reading.state<RiskAuthority>(account).limits)};
+  const RiskLimits& limits = reading.state<RiskAuthority>(account).limits;
+  const LoanKinds needs_cover = treasury.instructions.needs_cover;
+  ProtectionView view{treasury.instructions.in_force,        position_stops(reading, account, marks),
+                      margin_rows(reading, account, marks),  treasury.guarantor,
+                      investors_may_owe(treasury, limits),   (!needs_cover.shorts && limits.allow_short) || !needs_cover.leverage,
+                      loans_awaiting_cover(reading, account)};
   if (!only.empty()) restrict_to_investor(view, treasury, only);
   return view;
 }

@@ -48,9 +48,14 @@ struct ProtectionView {
   std::vector<PositionStop> positions{};  // ascending by product and subscription
   std::vector<MarginRow> margins{};
   std::optional<InvestorId> guarantor{};
-  bool allows_debt = false;  // an investor can be short or leveraged, and so lose more than their equity
+  bool allows_debt = false;       // an investor can be short or leveraged, and so lose more than their equity
+  bool shares_shortfall = false;  // the profile lets all investors share a shortfall from shorts, leverage or both
+  LoanKinds denied{};             // see loans_awaiting_cover()
 };
-BOOST_DESCRIBE_STRUCT(ProtectionView, (), (instructions, positions, margins, guarantor, allows_debt))
+BOOST_DESCRIBE_STRUCT(ProtectionView, (), (instructions, positions, margins, guarantor, allows_debt, shares_shortfall, denied))
+
+// The kinds of entries that only the missing choice of who covers a shortfall denies.
+LoanKinds loans_awaiting_cover(ShardReading& reading, Symbol account);
 
 // A price in `marks` is used if it is newer than the account's own price.
 std::vector<PositionStop> position_stops(ShardReading& reading, Symbol account, const std::vector<MarkCaptured>& marks);

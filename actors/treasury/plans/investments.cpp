@@ -8,6 +8,7 @@
 #include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/treasury/plans/moved_deposits.hpp"
 #include "actors/treasury/plans/plans.hpp"
+#include "actors/treasury/protection/shortfall_cover.hpp"
 #include "actors/treasury/plans/restore_hold.hpp"
 
 namespace tally {
@@ -161,6 +162,7 @@ void make_due_investments(TreasuryDraft& draft) {
 
 // Sets an immediate timer if a deposit or a rebalance is ready to proceed.
 void Treasury::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
+  if (uncovered_loans(state) != state.instructions.uncovered) return out(permissions_for_all(state));
   const PlanRegister& plans = state.plans;
   if (state.restore.active)
     if (auto checked = check_lost_entries(state)) return out(*std::move(checked));

@@ -213,10 +213,6 @@ void apply_plan_command(const FollowPlan& command, TreasuryDraft& draft) {
   if (!command.name.empty()) draft(InvestorNamed{command.key, command.by, command.investor, command.name, draft.now()});
 }
 
-bool is_leveraged(const InvestmentPlan& plan) {
-  return std::ranges::any_of(plan.parts, [](const PlanPart& part) { return part.terms.leverage_max > Ratio::whole(1); });
-}
-
 std::string part_title(const PlanPart& part) {
   std::string text = std::string(part.source.text()) + " in ";
   const std::size_t shown = std::min(part.products.size(), title_products_max);
@@ -239,6 +235,10 @@ std::string plan_title(const InvestmentPlan& plan) {
 }
 
 }  // namespace
+
+bool is_leveraged(const InvestmentPlan& plan) {
+  return std::ranges::any_of(plan.parts, [](const PlanPart& part) { return part.terms.leverage_max > Ratio::whole(1); });
+}
 
 std::optional<FactRefusal> check_plan(const TreasuryState& state, const InvestmentPlan& plan) {
   if (plan.name.empty()) return invalid_plan("a plan requires a name");

@@ -20,6 +20,7 @@ std::optional<FactRefusal> check_plan(const TreasuryState& state, const Investme
 FactRefusal unknown_plan(const TreasuryState& state, PlanId plan);
 // Null if the investor follows no plan.
 const InvestmentPlan* plan_of(const TreasuryState& state, InvestorId investor);
+bool is_leveraged(const InvestmentPlan& plan);
 // Whether a KeepCash command has excluded this deposit from investment.
 bool is_kept_deposit(const PlanRegister& plans, InvestorId investor, const IdempotencyKey& deposit);
 // Unset if nobody has decided about the plan's income.

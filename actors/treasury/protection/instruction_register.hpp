@@ -26,8 +26,11 @@ struct InstructionRegister {
   std::set<SubscriptionId> closing;                // closed out, but not yet flat or reactivated
   std::map<SubscriptionId, Ratio> entry_leverage;  // the leverage limit at entry, if it changed while the position is open
   std::map<ProductId, DoubtedPrice> doubts;
+  LoanKinds needs_cover;  // as configured (shortfall_cover.hpp)
+  LoanKinds uncovered;    // as the subscriptions know it
 };
 BOOST_DESCRIBE_STRUCT(InstructionRegister, (),
-                      (in_force, applied, margin_updates, live_clock, warned, closing, entry_leverage, doubts))
+                      (in_force, applied, margin_updates, live_clock, warned, closing, entry_leverage, doubts, needs_cover,
+                       uncovered))
 
 }  // namespace tally

@@ -6,6 +6,7 @@
 #include "app/commands/accounting/currency_unit.hpp"
 #include "app/commands/investors/entry_options.hpp"
 #include "app/commands/submit.hpp"
+#include "app/commands/trading/cover_question.hpp"
 #include "messages/money_text.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/views/accounting_rows.hpp"
@@ -52,6 +53,7 @@ void create_group(const CommandLine& line, const GroupOptions& options) {
   command.same_open = options.same_open;
   command.timing.window_ms = options.window_ms;
   submit_and_print(line, command);
+  ask_who_covers(line, {command.source});
 }
 
 void change_group(const CommandLine& line, const GroupOptions& options) {

@@ -11,6 +11,7 @@
 #include "app/commands/listing.hpp"
 #include "app/commands/table_dialog.hpp"
 #include "app/commands/table_options.hpp"
+#include "app/commands/trading/cover_question.hpp"
 #include "messages/json_codec.hpp"
 #include "node/client/copied_plan.hpp"
 #include "node/client/plan_sources.hpp"
@@ -87,8 +88,11 @@ void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction
     print_table_reading(plan.reading, std::cout);
     print_plan_table(plan);
   }
-  if (!plan.reinvest || reinvestment_in_force(line, plan.name) == plan.reinvest) return submit_and_print(line, command);
+  const bool keeps_reinvestment = !plan.reinvest || reinvestment_in_force(line, plan.name) == plan.reinvest;
   submit_and_print(line, command);
+  if (action != PlanAction::remove)
+    ask_who_covers(line, command.plan.parts | std::views::transform(&PlanPart::source) | std::ranges::to<std::vector>());
+  if (keeps_reinvestment) return;
   const ReinvestIncome setting{numbered_key("reinvest-", fingerprint_of(command.key.text())), command.by, plan.name,
                                reinvestment_for(*plan.reinvest)};
   if (line.json) return require_booked(submit_once(*open_account(line.where), setting, line.producer()).answer, setting);

@@ -5,6 +5,7 @@
 #include "app/commands/investors/entry_options.hpp"
 #include "app/commands/investors/late_entry_commands.hpp"
 #include "app/commands/submit.hpp"
+#include "app/commands/trading/cover_question.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/statement.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -81,6 +82,7 @@ void add(const CommandLine& line, const SubscriptionAsked& asked) {
   command.entry = changed({}, asked.entry);
   command.auto_convert = asked.terms.auto_convert == "true";
   submit_and_print(line, command);
+  ask_who_covers(line, {command.source});
 }
 
 CommandFailed unknown_subscription(const std::string& name) {
@@ -252,7 +254,10 @@ void add_subscription_commands(Command app, CommandLine& line) {
   change_one.add_option("NAME", changing->subscription, "Subscription name").required();
   add_terms(change_one, *changing, false);
   add_key(change_one, line, changing->key);
-  change_one.callback([changing, &line] { change(line, *changing); });
+  change_one.callback([changing, &line] {
+    change(line, *changing);
+    if (!changing->terms.leverage.empty()) ask_who_covers(line);
+  });
 
   add_capital_command<AllotCapital>(group, "allot", "Move free cash from the investor into a subscription", line);
   add_capital_command<ReleaseCapital>(group, "release", "Move free cash from a subscription back to the investor", line);

@@ -128,6 +128,9 @@ void add_init_command(Command app, CommandLine& line) {
                      "yes closes an investor's short and leveraged positions before their equity is gone (default: no)");
   command.add_option("--guarantor", answers->protection.guarantor,
                      "Investor who bears another's shortfall first (default: none)");
+  command.add_option("--share-shortfall", answers->protection.share_shortfall,
+                     "yes lets all investors share a shortfall. With several investors, shorts and leverage need one of these "
+                     "three options (default: no)");
   command.add_option("--by", line.by, "Operator who gives these standing instructions (default: $USER)");
   command.add_option("--backup", answers->backup.folder, "Folder for automatic backups, on another disk (default: none)");
   command.add_option(recovery_key_option, answers->backup.key_file, recovery_key_help);

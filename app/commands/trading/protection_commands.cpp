@@ -1,5 +1,6 @@
-// `tally protection`: the standing instructions for protective stops, and for the close-out, which liquidates an investor whose
-// equity falls below a fraction of their margin requirement.
+// `tally protection`: the standing instructions for protective stops and the close-out, and the choice of who covers a shortfall.
+#include "app/commands/trading/protection_commands.hpp"
+
 #include <iostream>
 
 #include "actors/rules/capital.hpp"
@@ -7,6 +8,7 @@
 #include "app/commands/parser/parsed.hpp"
 #include "app/commands/row_table.hpp"
 #include "app/commands/submit.hpp"
+#include "app/commands/trading/cover_question.hpp"
 #include "app/setup/prompt.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/protection.hpp"
@@ -16,7 +18,7 @@ namespace tally {
 namespace {
 
 struct ProtectionOptions {
-  std::string source, multiple, level, warning_level, key;
+  std::string source, multiple, level, warning_level, investor, key;
   bool off = false;
 };
 
@@ -29,6 +31,10 @@ void show_protection(const CommandLine& line) {
   for (const std::string& sentence : instruction_sentences(view.instructions)) std::cout << sentence << ".\n";
   if (view.instructions.stops.empty()) std::cout << "No source has a protective stop.\n";
   if (!view.instructions.close_out.enabled) std::cout << "The close-out is off.\n";
+  if (view.guarantor) std::cout << "The guarantor " << view.guarantor->text() << " bears a shortfall first.\n";
+  if (view.shares_shortfall) std::cout << "All investors share a shortfall.\n";
+  if (view.denied.shorts) std::cout << "Short entries are denied, because nobody covers a shortfall.\n";
+  if (view.denied.leverage) std::cout << "Leveraged entries are denied, because nobody covers a shortfall.\n";
   const Money unit = books.account.minimum_unit;
   const ListColumns<PositionStop> positions{
       {{"SUBSCRIPTION"}, &PositionStop::subscription},
@@ -76,19 +82,24 @@ void confirm_immediate_close_out(const CommandLine& line, const SetInstructions&
   if (!confirmed) throw CommandFailed(exit_failed, "nothing was changed. `tally protection show` lists the requirements.");
 }
 
-void set_close_out(const CommandLine& line, const ProtectionOptions& options) {
+SetInstructions close_out_change(const CommandLine& line, const ProtectionOptions& options) {
   SetInstructions command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), {}, !options.off};
   if (!options.level.empty()) command.close_out_level = parsed<Ratio>(options.level, "--level");
   if (!options.warning_level.empty()) command.warning_level = parsed<Ratio>(options.warning_level, "--warning-level");
-  if (!options.off && can_prompt() && data_directory(line.where).has_journal()) confirm_immediate_close_out(line, command);
-  submit_and_print(line, command);
+  return command;
 }
 
 }  // namespace
 
+void set_close_out(const CommandLine& line, const SetInstructions& command) {
+  if (command.close_out == true && can_prompt() && data_directory(line.where).has_journal())
+    confirm_immediate_close_out(line, command);
+  submit_and_print(line, command);
+}
+
 void add_protection_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "protection",
-                            "Record standing instructions that close positions in your name: protective stops and the close-out");
+  Command group =
+      add_group(app, "protection", "Record protective stops and the close-out, and choose who covers an investor's shortfall");
   group.example("tally protection stop trend").example("tally protection show");
   const auto options = std::make_shared<ProtectionOptions>();
 
@@ -121,7 +132,26 @@ void add_protection_commands(Command app, CommandLine& line) {
   close_out.add_option("--warning-level", options->warning_level, "Raise an alert below this fraction (at first 0.75)");
   close_out.add_flag("--off", options->off, "Turn the close-out off");
   add_key(close_out, line, options->key);
-  close_out.callback([options, &line] { set_close_out(line, *options); });
+  close_out.callback([options, &line] { set_close_out(line, close_out_change(line, *options)); });
+
+  Command guarantor = add_account_command(
+      group, "guarantor", "Name the investor who bears another's shortfall first. This allows shorts and leverage.", line);
+  guarantor.example("tally protection guarantor maria").example("tally protection guarantor --off");
+  guarantor.add_option("INVESTOR", options->investor, "Investor name, usually the manager's");
+  guarantor.add_flag("--off", options->off, "Remove the guarantor");
+  guarantor.add_option("--by", line.by, "Operator who makes this choice (default: $USER)");
+  guarantor.callback([options, &line] {
+    if (options->off != options->investor.empty()) throw CommandFailed(exit_usage, "pass either INVESTOR or --off.");
+    set_guarantor(line, options->off ? std::nullopt : std::optional(options->investor));
+  });
+
+  Command share = add_account_command(
+      group, "share", "Let all investors share a shortfall, even those who hold only cash. This allows shorts and leverage.",
+      line);
+  share.example("tally protection share");
+  share.add_flag("--off", options->off, "Withdraw this choice, even if the profile's limits allow shorts or leverage");
+  share.add_option("--by", line.by, "Operator who makes this choice (default: $USER)");
+  share.callback([options, &line] { set_shared_shortfall(line, !options->off); });
 }
 
 }  // namespace tally

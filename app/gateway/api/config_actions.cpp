@@ -105,6 +105,20 @@ HttpAnswer change_guarantor(RequestContext& context) {
   return json_response(config.apply({{{bundled_profile, profile}}, "change the guarantor"}));
 }
 
+struct SharedShortfallChange {
+  std::string base{};  // the version of the configuration that is in force
+  bool shared = false;
+};
+BOOST_DESCRIBE_STRUCT(SharedShortfallChange, (), (base, shared))
+
+HttpAnswer change_shared_shortfall(RequestContext& context) {
+  const auto body = parse_body<SharedShortfallChange>(context);
+  const ConfigSnapshot config(context, body.base);
+  const std::string profile =
+      with_yaml_value(config.profile_text(), {"account", "sharedShortfall"}, body.shared ? "true" : "false");
+  return json_response(config.apply({{{bundled_profile, profile}}, "choose whether all investors share a shortfall"}));
+}
+
 struct PaymentInstructions {
   std::string text{};  // empty if there are no instructions
 };
@@ -149,6 +163,8 @@ std::vector<Action> config_actions() {
        Access::operators_and_auditors, nullptr, type_of<ConfigHistory>(), config_history},
       {"POST", "/v1/accounts/{account}/guarantor", "Choose the investor who bears a shortfall first", Access::operators,
        type_of<GuarantorChange>(), type_of<ConfigResult>(), change_guarantor},
+      {"POST", "/v1/accounts/{account}/shared-shortfall", "Choose whether all investors share a shortfall", Access::operators,
+       type_of<SharedShortfallChange>(), type_of<ConfigResult>(), change_shared_shortfall},
       {"GET", "/v1/accounts/{account}/payment-instructions",
        "Get the text that tells investors how to deposit (not for providers)", Access::any_user, nullptr,
        type_of<PaymentInstructions>(), payment_instructions},

@@ -58,6 +58,7 @@ const std::map<std::string, const char*>& chosen_operation_ids() {
       {"POST ~/plans/table", "readPlanTable"},
       {"POST ~/playback", "playPrices"},
       {"POST ~/guarantor", "changeGuarantor"},
+      {"POST ~/shared-shortfall", "changeSharedShortfall"},
       {"POST ~/products", "addProduct"},
       {"POST ~/products/{product}/prices", "uploadPrices"},
       {"POST ~/rearm", "rearmTrading"},

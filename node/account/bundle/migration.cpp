@@ -13,7 +13,8 @@ namespace tally {
 bool restore_recorded_settings(Profile& profile, Time written, const BundleLog& log, const Journal& journal) {
   StartingPoint point = starting_point(journal, profile.account.account.symbol());
   if (!point.account || !point.limits) return false;
-  point.account->reconcile_overlap_ms = profile.account.reconcile_overlap_ms;  // an old journal format omits it
+  point.account->reconcile_overlap_ms = profile.account.reconcile_overlap_ms;  // old journal formats omit these two
+  point.account->needs_cover = profile.account.needs_cover;
   std::vector<Message> wanted = account_configuration(profile, point);
   std::ranges::move(profile_commands(profile, point), std::back_inserter(wanted));
   bool differs = !std::ranges::all_of(wanted, [&](const Message& message) { return is_configured(point, message); });

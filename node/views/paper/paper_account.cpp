@@ -90,6 +90,7 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
   account.reconcile_every_ms = 0;
   account.interest.clear();
   account.awaits_postings = false;
+  account.needs_cover = {};
   pair_.submit(account, now, paper_producer);
   for (const auto& [id, product] : market.products) define(product, now);
   pair_.submit(started, now, paper_producer);  // compares with the venue, which arms openings

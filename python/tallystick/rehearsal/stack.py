@@ -110,7 +110,8 @@ class Stack:
         venue = {key: value for key, value in plan.profile.get("venue", {}).items() if key != "address"}
         profile: Json = {
             **{section: plan.profile[section] for section in PROFILE_SECTIONS if section in plan.profile},
-            "account": {**plan.profile["account"], "account": ACCOUNT, "currency": plan.currency},
+            # Like the backtest that it is compared with, it needs no choice of who covers a shortfall.
+            "account": {**plan.profile["account"], "account": ACCOUNT, "currency": plan.currency, "sharedShortfall": True},
             "clock": "live", "venue": {**venue, "venue": "mock"},
             "products": [{**product, **currencies.get(product["product"], {})} for product in products],
             "strategies": self._strategies,

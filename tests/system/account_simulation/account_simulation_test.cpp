@@ -204,6 +204,13 @@ TEST_CASE("A close-out acts exactly below its level and completes, in random his
   });
 }
 
+TEST_CASE("Nobody lends without being asked, in random histories of a whole account", "[histories]") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 12);
+  range.scenario = cover_scenario_of;
+  run_with_coverage(range, "Nobody lends*", seeds_for_coverage / 12,
+                    [](const CheckReached& check_reached, std::uint64_t) { check_reached({"SHORTFALL_UNCOVERED"}, 5); });
+}
+
 TEST_CASE("A broken invariant holds payouts until it is accepted, in random histories of a whole account", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = findings_scenario_of;

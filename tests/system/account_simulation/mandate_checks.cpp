@@ -29,6 +29,8 @@ void MandateChecks::on_event(const Message& event) {
   if (const auto* change = get_if<ChangeSubscription>(&event)) commands_.try_emplace(change->key, event);
   if (const auto* due = get_if<InvestmentDue>(&event)) commands_.try_emplace(plan_step_key(due->number), event);
   if (const auto* permissions = get_if<VenuePermissionsReported>(&event)) permissions_ = *permissions;
+  if (const auto* account = get_if<AccountConfigured>(&event)) account_ = *account;
+  if (const auto* applied = get_if<VenuePermissionsApplied>(&event)) is_leverage_denied_ = applied->uncovered.leverage;
   if (const auto* flatten = get_if<FlattenPositions>(&event); flatten && commands_.try_emplace(flatten->key, event).second)
     for (const SubscriptionId subscription : flatten->subscriptions) mandates_.at(subscription).flattened = true;
   if (const auto* reached = get_if<LossLimitReached>(&event)) {
@@ -121,6 +123,7 @@ void MandateChecks::on_plan_terms(const InvestmentPlan& plan, const Subscription
 // ---- entries
 
 void MandateChecks::on_signal(const SignalReceived& signal) {
+  if (signal.roll) rolls_.insert(signal.key);
   for (const SubscriptionId subscription : signal.subscriptions) {
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
     Mandate& mandate = mandates_.at(subscription);
@@ -135,6 +138,12 @@ void MandateChecks::on_signal(const SignalReceived& signal) {
 Money MandateChecks::notional_allowed(const Mandate& mandate, Money equity) const {
   const Ratio leverage = permissions_.allows_credit ? mandate.terms.leverage_max : Ratio::whole(1);
   return fraction_of(std::max(equity, Money{}), leverage.units(), Ratio::whole(1).units());
+}
+
+// The margin leaves out investors whose last cents are on their way out.
+bool MandateChecks::lends_unasked() const {
+  const auto has_money = [&](const auto& investor) { return oracle_.equity(investor.first) > Money::whole(10); };
+  return account_.needs_cover.any() && !account_.guarantor && std::ranges::count_if(oracle_.investors(), has_money) > 1;
 }
 
 void MandateChecks::check_entry(const IntentCreated& intent) {
@@ -154,6 +163,8 @@ void MandateChecks::check_entry(const IntentCreated& intent) {
   const Money equity = book.balances.cash + market_value(intent.product, intent.price, book.balances.position(intent.product));
 
   Money needed = abs(market_value(intent.product, intent.price, intent.target));
+  if ((intent.open < Quantity{} || needed > equity + Money::whole(1)) && !rolls_.contains(intent.signal) && lends_unasked())
+    violate("nobody lends without being asked", subscription, "opens", intent.open, "on an equity of", equity);
   if (!permissions_.allows_credit) needed += fraction_of(needed, 1, 1'000);  // the fee
   if (needed > notional_allowed(mandate, equity + Money::whole(1)))
     violate("an entry stays within the subscription's own capital and leverage", subscription, "opens", needed, "on an equity of",
@@ -168,8 +179,10 @@ void MandateChecks::check_sale(const IntentCreated& intent) const {
   const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
   const auto value_of = [&](Quantity quantity) { return market_value(intent.product, intent.price, quantity); };
   const Money held = value_of(book.balances.position(intent.product));
-  const Money needed = abs(held) - notional_allowed(mandates_.at(subscription), book.balances.cash + held - open->second.amount +
-                                                                                    open->second.released - abs(book.fees));
+  Mandate mandate = mandates_.at(subscription);
+  if (is_leverage_denied_) mandate.terms.leverage_max = std::min(mandate.terms.leverage_max, Ratio::whole(1));
+  const Money needed = abs(held) - notional_allowed(mandate, book.balances.cash + held - open->second.amount +
+                                                                 open->second.released - abs(book.fees));
   const Money smallest_order = Money::whole(150) + value_of(universe().definition(intent.product).lot);
   if (abs(value_of(intent.close)) > fraction_of(std::max(needed, Money{}) + smallest_order + smallest_order, 106, 100))
     violate("a payout sells little more than it pays", subscription, "sells", value_of(intent.close), "instead of", needed);

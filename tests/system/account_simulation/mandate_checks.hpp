@@ -1,4 +1,5 @@
-// Checks that a subscription does only what it was permitted to do: ceilings, the venue's restrictions, loss limits and flatten.
+// Checks that a subscription does only what it was permitted to do: ceilings, the venue's restrictions, the cover of a
+// shortfall, loss limits and flatten.
 #pragma once
 
 #include "tests/system/account_simulation/oracle.hpp"
@@ -38,6 +39,7 @@ class MandateChecks {
   void on_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const;
   void on_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate);
   void check_entry(const IntentCreated& intent);
+  bool lends_unasked() const;
   void check_sale(const IntentCreated& intent) const;
   void check_release(const CapitalReleased& released) const;
   Money notional_allowed(const Mandate& mandate, Money equity) const;
@@ -52,6 +54,9 @@ class MandateChecks {
 
   std::map<std::pair<SubscriptionId, IdempotencyKey>, Withdrawal> withdrawals_;
   VenuePermissionsReported permissions_;
+  AccountConfigured account_;
+  std::set<IdempotencyKey> rolls_;
+  bool is_leverage_denied_ = false;  // as the account has announced, so a payout must sell instead of borrowing
 };
 
 }  // namespace tally::account_simulation

@@ -78,6 +78,13 @@ Scenario scenario_of(std::uint64_t seed) {
   return scenario;
 }
 
+Scenario cover_scenario_of(std::uint64_t seed) {
+  Scenario scenario = scenario_of(seed);
+  scenario.spot = false;
+  scenario.needs_cover = true;
+  return scenario;
+}
+
 Scenario close_out_scenario_of(std::uint64_t seed) {
   Scenario scenario = scenario_of(seed);
   scenario.spot = false;

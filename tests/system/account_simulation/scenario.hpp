@@ -31,6 +31,7 @@ struct Scenario {
   bool confirms_early = false;         // the operator confirms each payout at once, even if it has not left
   bool has_guarantor = false;          // the first investor covers the others' negative equity
   bool closes_out = false;             // the margin close-out is enabled
+  bool needs_cover = false;            // the investors do not share a shortfall
   bool checks_bookings = false;        // a reconciliation follows each step that books cash
   bool plans = false;                  // the steps include investment plans
   bool has_stops = false;              // the steps include protective stops
@@ -44,6 +45,8 @@ struct Scenario {
 Scenario scenario_of(std::uint64_t seed);
 // Like scenario_of(), but at a margin broker, with the close-out enabled and more price gaps.
 Scenario close_out_scenario_of(std::uint64_t seed);
+// Like scenario_of(), but at a margin broker, where only a guarantor allows shorts and leverage.
+Scenario cover_scenario_of(std::uint64_t seed);
 // Like scenario_of(), but the host reports broken invariants instead of failures. The last step accepts them.
 Scenario findings_scenario_of(std::uint64_t seed);
 // As on a live node, a deposit or a confirmed payout requests a reconciliation. Transfers are slow.

@@ -74,6 +74,7 @@ void World::start() {
   AccountConfigured account{
       universe().account, VenueId("broker"), "USD", one_cent, scenario_.reconcile_every_ms, scenario_.reconcile_overlap_ms};
   if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
+  account.needs_cover = {scenario_.needs_cover, scenario_.needs_cover};
   node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules, true});
   node_.submit(account);
   for (const ProductDefined& product : universe().products) {

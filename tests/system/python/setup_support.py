@@ -12,7 +12,7 @@ from support import TALLY
 
 OPTIONAL_QUESTIONS = ("not shown as you type) [none]: ", "another disk, or none) [none]: ")
 PROMPT_ENDS = (": ", "] ", "? ")
-NO_PROTECTION = (("Protective stop", "none"), ("Close-out", ""), ("Guarantor", ""))
+NO_PROTECTION = (("Protective stop", "none"), ("Close-out", ""), ("Guarantor", ""), ("all investors share", ""))
 
 
 class Terminal:

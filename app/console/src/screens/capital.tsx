@@ -14,6 +14,7 @@ import { SourceField } from '../parts/name_fields';
 import { NumberField, typed_percentage, useAmount, useNumber, usePercentage, type NumberInput } from '../parts/number_field';
 import { useWatch } from '../watch';
 import { AmountDialog } from './pay';
+import { CoverQuestion, is_leveraged } from './shortfall_cover';
 
 type Props = { investor: string; free: string; close: () => void };
 
@@ -175,6 +176,7 @@ export function AddSubscription({ investor, free, close }: Props): JSX.Element {
           </p>
         )}
         <SizingNote />
+        <CoverQuestion shorts={source !== ''} leverage={is_leveraged(leverage.value)} />
       </ConfirmedForm>
     </Dialog>
   );

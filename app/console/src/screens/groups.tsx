@@ -13,6 +13,7 @@ import { NumberField, useAmount, useNumber } from '../parts/number_field';
 import { useRoute } from '../route';
 import { products_in } from '../plan_parts';
 import { useWatch } from '../watch';
+import { CoverQuestion, is_leveraged } from './shortfall_cover';
 
 /** Nothing is shown if the investor has no group. */
 export function Groups({ investor }: { investor: string }): JSX.Element | null {
@@ -90,6 +91,7 @@ export function AddGroup({ investor, free, close }: { investor: string; free: st
         Convert currency before each entry in a foreign product, and back after the exit
       </CheckField>
       <p className="muted">Each entry invests the group’s equity divided by its slots. It is skipped if no slot is free.</p>
+      <CoverQuestion shorts={source !== ''} leverage={is_leveraged(leverage.value)} />
     </CommandDialog>
   );
 }

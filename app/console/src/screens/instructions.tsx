@@ -1,17 +1,17 @@
-// Shows and edits the standing instructions (protective stops and the margin close-out), and the guarantor, who is the first to
-// bear another investor's negative balance.
+// Shows and edits the standing instructions (protective stops and the margin close-out), and who bears an investor's negative
+// balance.
 import { useState } from 'react';
-import type { ConfigResult, ProtectionView } from '../api';
-import { outcome_of } from '../notices';
-import { base_version, reload_notice } from '../configuration';
+import type { ProtectionView } from '../api';
+import { reload_notice } from '../configuration';
 import { percent } from '../decimal';
 import { is_operator, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { InvestorName } from '../parts/investor_name';
 import { NumberField, useNumber, usePercentage } from '../parts/number_field';
-import { post_to_account, command, useRequest } from '../request';
+import { command, useRequest } from '../request';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
+import { CoverQuestion, set_guarantor, set_shared_shortfall } from './shortfall_cover';
 
 type Props = { of: ProtectionView; close: () => void };
 
@@ -28,7 +28,7 @@ export function StandingInstructions({ investor }: { investor?: string }): JSX.E
   const me = useMe();
   const { at } = useRoute();
   const view = useWatch('protection', investor ? { investor } : {}).row;
-  const [dialog, set_dialog] = useState<'stop' | 'close-out' | 'guarantor'>();
+  const [dialog, set_dialog] = useState<'stop' | 'close-out' | 'guarantor' | 'shared'>();
   if (!view) return null;
   const { stops, close_out } = view.instructions;
   const can_edit = is_operator(me) && !at && !investor;
@@ -59,23 +59,20 @@ export function StandingInstructions({ investor }: { investor?: string }): JSX.E
           The guarantor <InvestorName of={view.guarantor} /> bears a shortfall first.
         </p>
       )}
-      {can_edit && view.allows_debt && !(close_out.enabled && view.guarantor) && (
-        <p>
-          This account allows shorts or leverage, so one investor can lose more than they have, at the others’ cost.
-          {!close_out.enabled && ' Should such positions be closed out in time?'}
-          {!view.guarantor && ' Should a guarantor bear that loss first?'}
-        </p>
-      )}
+      {can_edit && view.shares_shortfall && <p>All investors share a shortfall, even those who hold only cash.</p>}
+      {can_edit && <CoverQuestion shorts leverage />}
       {can_edit && (
         <p>
           <button onClick={() => set_dialog('stop')}>Protective stop…</button>{' '}
           <button onClick={() => set_dialog('close-out')}>Close-out…</button>{' '}
-          <button onClick={() => set_dialog('guarantor')}>Guarantor…</button>
+          <button onClick={() => set_dialog('guarantor')}>Guarantor…</button>{' '}
+          <button onClick={() => set_dialog('shared')}>Shared shortfall…</button>
         </p>
       )}
       {dialog === 'stop' && <EditStop of={view} close={close} />}
       {dialog === 'close-out' && <EditCloseOut of={view} close={close} />}
       {dialog === 'guarantor' && <EditGuarantor of={view} close={close} />}
+      {dialog === 'shared' && <EditSharedShortfall of={view} close={close} />}
     </section>
   );
 }
@@ -135,11 +132,8 @@ function EditCloseOut({ of: view, close }: Props): JSX.Element {
 function EditGuarantor({ of: view, close }: Props): JSX.Element {
   const investors = useWatch('investors', {}, 'now').rows.map((row) => row.investor);
   const [name, set_name] = useState(view.guarantor ?? '');
-  const set = useRequest(async (key, investor: string) => {
-    const body = { investor: investor || undefined, base: await base_version(key) };
-    return outcome_of('', (await post_to_account<ConfigResult>('/guarantor', body, key)).notes);
-  });
-  const effect = name ? `A shortfall is held back from ${name} first.` : 'All investors share a shortfall.';
+  const set = useRequest(set_guarantor);
+  const effect = name ? `A shortfall is held back from ${name} first.` : 'The account has no guarantor.';
   return (
     <CommandDialog
       title="Guarantor"
@@ -153,6 +147,29 @@ function EditGuarantor({ of: view, close }: Props): JSX.Element {
       <TextField value={name} set={set_name} known={investors} hint="None">
         Investor, usually the manager
       </TextField>
+    </CommandDialog>
+  );
+}
+
+function EditSharedShortfall({ of: view, close }: Props): JSX.Element {
+  const [on, set_on] = useState(view.shares_shortfall);
+  const set = useRequest(set_shared_shortfall);
+  const effect = on
+    ? 'All investors share a shortfall, even those who hold only cash.'
+    : 'Short and leveraged entries need the close-out or a guarantor.';
+  return (
+    <CommandDialog
+      title="Shared shortfall"
+      summary={`${effect} ${reload_notice}`}
+      confirm="Confirm choice"
+      done={effect}
+      request={set}
+      send={() => void set.run(on)}
+      close={close}
+    >
+      <CheckField on={on} set={set_on}>
+        Let all investors bear a loss beyond another investor’s equity
+      </CheckField>
     </CommandDialog>
   );
 }

@@ -55,13 +55,15 @@ function LimitsDialog({ limits, close }: { limits: Limits; close: () => void }):
   const [halt_ends, set_halt_ends] = useState(limits.daily_loss_halt_ends === true);
   const names = edited.map(({ name }) => name);
   if (halt_ends !== (limits.daily_loss_halt_ends === true)) names.push('daily_loss_halt_ends');
+  const [allow_short, set_allow_short] = useState(limits.allow_short === true);
+  if (allow_short !== (limits.allow_short === true)) names.push('allow_short');
   const ready = names.length > 0 && fields.every(({ input }) => input.problem === undefined);
   const change = useRequest((key, next: Limits, equity_limits: Limits, only: string[]) =>
     command({ message: 'ChangeLimits', limits: next, equity_limits, only }, key),
   );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    const next: Limits = {};
+    const next: Limits = names.includes('allow_short') ? { allow_short } : {};
     const of_equity: Limits = names.includes('daily_loss_halt_ends') ? { daily_loss_halt_ends: halt_ends } : {};
     for (const { name, input } of edited)
       if (input.value !== undefined)
@@ -78,6 +80,9 @@ function LimitsDialog({ limits, close }: { limits: Limits; close: () => void }):
         ))}
         <CheckField on={halt_ends} set={set_halt_ends}>
           End a halt for a daily loss at midnight UTC
+        </CheckField>
+        <CheckField on={allow_short} set={set_allow_short}>
+          Allow short sales
         </CheckField>
         <p className="muted">
           Risk limits block new positions, but never close a position or prevent closing one. If you leave a risk limit empty, no

@@ -24,6 +24,7 @@ import {
   type PartDraft,
 } from '../plan_parts';
 import { post_to_account, useRequest } from '../request';
+import { CoverQuestion, is_leveraged } from './shortfall_cover';
 import { useProviders } from './webhook';
 
 const example = 'product,weight\nSPY,60%\nAGG,40%';
@@ -46,10 +47,11 @@ export function usePartsEditor(initial: PartDraft[]) {
   const kept = drafts.flatMap((draft, index) => (draft ? [{ draft, index }] : []));
   const parts = kept.flatMap(({ draft }) => part_of(draft) ?? []);
   const { total, remark, is_excessive } = weight_total(kept.map(({ draft }) => draft));
+  const has_source = kept.some(({ draft }) => !is_held(draft));
   return {
     parts: command_parts(parts),
     summary: parts.length === kept.length && !table.busy ? parts.map(sized_part_text).join(', ') : '',
-    has_source: kept.some(({ draft }) => !is_held(draft)),
+    has_source,
     fields: (
       <>
         <details>
@@ -76,6 +78,7 @@ export function usePartsEditor(initial: PartDraft[]) {
         <p className={`plan-total ${is_excessive ? 'loss' : ''}`} aria-live="polite">
           <strong>Total: {total}.</strong> {remark}
         </p>
+        <CoverQuestion shorts={has_source} leverage={parts.some(({ terms }) => is_leveraged(terms.leverage_max))} />
       </>
     ),
   };

@@ -12,6 +12,7 @@ import { ErrorNotice } from '../parts/shown';
 import { follows_signals } from '../trade_text';
 import { SizingNote, ReleaseCapital } from './capital';
 import { Convert } from './convert';
+import { CoverQuestion, is_leveraged } from './shortfall_cover';
 
 /** The settings to change. A loss limit of null switches the limit off. */
 type Edits = {
@@ -142,6 +143,7 @@ function Sizing({ line: { ceiling }, holding, close }: Props & { close: () => vo
           New sizing settings apply from the next position that is opened.
         </p>
         <SizingNote />
+        <CoverQuestion shorts={false} leverage={is_leveraged(leverage.value)} />
         {change.problem && <ErrorNotice problem={change.problem} />}
         <button className="main" disabled={!ready || change.busy}>
           Save
