@@ -167,8 +167,6 @@ OpenDrift drift_of_fill(const ReconciliationState& state, const LostFill& fill, 
 
 // Rewrites the command as shares at the fill's price. Returns the reason if it is invalid, or else an empty string.
 std::string complete_fill_command(const ReconciliationState& state, const LostFill& fill, ResolveDrift& command, Time now) {
-  if (const LostFill* oldest = oldest_open_fill(state, fill.product); oldest != &fill)
-    return "Assign fill " + std::to_string(oldest->number) + " first, because it is an earlier trade in this product.";
   if (std::exchange(command.price, fill.price).value_or(fill.price) != fill.price)
     return "This fill is booked at its own price of " + fill.price.text() + ". Omit the price.";
   if (command.investor && !command.subscription) {
@@ -244,6 +242,10 @@ void assign_lost_fill(const ReconciliationState& state, const LostFill& fill, co
 
 void resolve_lost_fill(const ReconciliationState& state, const LostFill& fill, const ResolveDrift& command, bool approved,
                        const Moment& moment, Output& out) {
+  // A whole table of fills can wait for approval together, so their order is checked only when they are booked.
+  if (const LostFill* oldest = oldest_open_fill(state, fill.product); approved && oldest != &fill)
+    return deny(command.key, Code::RESOLUTION_REFUSED,
+                worded("Assign fill {} first, because it is an earlier trade in this product.", oldest->number), out);
   ResolveDrift completed = command;
   if (std::string why = complete_fill_command(state, fill, completed, moment.now); !why.empty())
     return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);

@@ -7,7 +7,6 @@
 #include "actors/treasury/books.hpp"
 #include "node/core/failure.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "node/account/admission/admit.hpp"
 #include "node/client/accounting_answers.hpp"
 #include "node/client/command_result.hpp"
 #include "node/config/profile.hpp"
@@ -61,9 +60,7 @@ std::vector<Phrase> drift_assignment_lines(const CommandAnswer& answer) {
 }  // namespace
 
 AccountDryRun::AccountDryRun(OpenedJournal opened, const Where& where)
-    : opened_(std::move(opened)),
-      reading_(*opened_.journal, opened_.account),
-      end_(opened_.journal->committed(opened_.account)) {
+    : opened_(std::move(opened)), reading_(*opened_.journal, opened_.account), end_(opened_.journal->committed(opened_.account)) {
   std::set<ProductId> products;
   for (const auto& [product, held] : reading_.state<Treasury>(opened_.account).markets) {
     market_.define(held.terms);
@@ -74,15 +71,19 @@ AccountDryRun::AccountDryRun(OpenedJournal opened, const Where& where)
   now_ = account_time(where, reading_.core().now, marks);
 }
 
+AdmissionContext AccountDryRun::context() {
+  return {.journal = opened_.journal.get(),
+          .account = opened_.account,
+          .now = now_,
+          .market = &market_,
+          .machine = wall_clock(),
+          .end = end_,
+          .unrecorded = unrecorded_,
+          .entities = &reading_};
+}
+
 CommandAnswer AccountDryRun::run(Message command) {
-  AdmissionContext context{.journal = opened_.journal.get(),
-                           .account = opened_.account,
-                           .now = now_,
-                           .market = &market_,
-                           .machine = wall_clock(),
-                           .end = end_,
-                           .unrecorded = unrecorded_,
-                           .entities = &reading_};
+  AdmissionContext context = this->context();
   std::vector<ProductDefined> products;
   if (std::holds_alternative<ResolveDrift>(command)) {  // admission needs the lot sizes to allocate the drift
     for (const auto& [product, held] : reading_.state<Treasury>(opened_.account).markets) products.push_back(held.terms);

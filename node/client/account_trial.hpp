@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/account/access/node_access.hpp"
+#include "node/account/admission/admit.hpp"
 #include "node/core/market_view.hpp"
 #include "node/core/phrase.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -15,6 +16,9 @@ class AccountDryRun {
 
   // Each command sees the result of the earlier ones. The notes in the result warn about implausible values.
   CommandAnswer run(Message command);
+
+  // It includes the commands that were run, and is valid until the next one.
+  AdmissionContext context();
 
   ShardReading& reading() { return reading_; }
   const Journal& journal() const { return *opened_.journal; }

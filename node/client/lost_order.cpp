@@ -1,7 +1,7 @@
 #include "node/client/lost_order.hpp"
 
 #include <algorithm>
-#include <numeric>
+#include <ranges>
 
 #include "actors/netting_book/split.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
@@ -26,38 +26,34 @@ void record_lost_fee(TreasuryState& books, const LostFill& fill) {
 
 }  // namespace
 
-std::int64_t sum_of_lots(const LotCounts& lots) { return std::accumulate(lots.begin(), lots.end(), std::int64_t{0}); }
-
-LotCounts lots_in_proportion(const LotCounts& weights, std::int64_t total) {
-  std::vector<Share> rows;
-  for (const std::int64_t weight : weights) rows.push_back({weight, 0, rows.size()});
-  LotCounts lots(weights.size());
-  allot(rows, sum_of_lots(weights), total, lots);
-  return lots;
+std::int64_t sum_of_lots(const LotCounts& lots) {
+  return std::ranges::fold_left(lots | std::views::values, std::int64_t{0}, std::plus{});
 }
 
-// Divides `lots` like seats in a parliament: finds the price of a lot at which the holders' targets add or give up that many.
-LotCounts level_lots(const std::vector<PlannedHolder>& holders, Int128 lots, bool adds) {
-  const auto traded_at = [&](const PlannedHolder& holder, Int128 price) {
-    const Int128 missing = holder.target.units() / price - holder.lots;
-    return std::clamp<Int128>(adds ? missing : -missing, 0, lots);
+// Divides `lots` like seats in a parliament: finds the price of a lot at which the claims' targets add or give up that many.
+LotCounts level_lots(const std::vector<Claim>& claims, std::int64_t lots, bool adds) {
+  constexpr Int128 resolution = Int128{1} << 32;  // so that a target can be a count of lots
+  const auto traded_at = [&](const Claim& claim, Int128 price) {
+    const Int128 missing = claim.target * resolution / price - claim.held;
+    return static_cast<std::int64_t>(std::clamp<Int128>(adds ? missing : -missing, 0, std::min(claim.most, lots)));
   };
-  Int128 low = 1, high = std::ranges::max(holders, {}, &PlannedHolder::target).target.units() + 2;
+  Int128 low = 1, high = 2;
+  for (const Claim& claim : claims) high = std::max(high, claim.target * resolution + 2);
   while (high - low > 1) {
     const Int128 price = low + (high - low) / 2;
     Int128 total = 0;
-    for (const PlannedHolder& holder : holders) total += traded_at(holder, price);
+    for (const Claim& claim : claims) total += traded_at(claim, price);
     ((total >= lots) == adds ? low : high) = price;
   }
-  LotCounts traded(holders.size());
-  Int128 left = lots;
+  LotCounts traded;
   for (const Int128 price : {adds ? high : low, adds ? low : high})  // the second one breaks the ties
-    for (std::size_t i = 0; i < holders.size(); ++i) {
-      const Int128 more = std::min(traded_at(holders[i], price) - traded[i], left);
-      traded[i] += static_cast<std::int64_t>(more);
-      left -= more;
+    for (const Claim& claim : claims) {
+      const std::int64_t more = std::min(traded_at(claim, price) - traded[claim.subscription], lots);
+      traded[claim.subscription] += more;
+      lots -= more;
     }
-  return left == 0 ? traded : LotCounts();
+  std::erase_if(traded, [](const auto& row) { return row.second == 0; });
+  return traded;
 }
 
 LostOrder::LostOrder(const LostFill& one_fill, AdmissionContext& admission)
@@ -76,7 +72,7 @@ LostOrder::LostOrder(const LostFill& one_fill, AdmissionContext& admission)
     quantity += other.quantity;
     if (const Booking* booking = assignment_of(other); booking && other.at <= at) past.take_out(*booking);
   }
-  size = lots_in(quantity);
+  size = std::max<std::int64_t>(lots_in(quantity), 1);
 }
 
 bool LostOrder::is_own(const LostFill& other) const {
@@ -95,11 +91,16 @@ const Booking* LostOrder::assignment_of(const LostFill& other) const {
   return other.open || !other.alone ? nullptr : find_booking(past.books.bookings, {BookingKind::drift, other.drift});
 }
 
+std::int64_t LostOrder::lots_worth(Money value) const {
+  return lot_terms.value > Money{} && value > Money{} ? static_cast<std::int64_t>(value.units() / lot_terms.value.units()) : 0;
+}
+
 std::vector<const Booking*> LostOrder::lost_payments() const {
   std::vector<const Booking*> payments;
   for (const auto& [serial, booking] : past.books.bookings.kept)
-    if (serial > past.books.restore.bookings_before && is_flow(booking.id.kind) && !booking.reversed_by &&
-        booking.value_at.value_or(booking.at) <= at)
+    if (is_flow(booking.id.kind) && !booking.reversed_by &&
+        (serial > past.books.restore.bookings_before ||
+         std::ranges::contains(past.books.plans.waiting, booking.key, &WaitingInvestment::key)))
       payments.push_back(&booking);
   return payments;
 }
@@ -111,19 +112,21 @@ std::int64_t LostOrder::lots_of_decision() const {
   return lots;
 }
 
-std::vector<DriftShare> LostOrder::shares_of_fill(const std::vector<PlannedHolder>& owners, LotCounts left) const {
+std::vector<DriftShare> LostOrder::shares_of_fill(LotCounts left) const {
   for (const LostFill& other : fills)
     if (const Booking* booking = is_own(other) ? assignment_of(other) : nullptr)
-      for (std::size_t i = 0; i < left.size(); ++i)
-        if (const auto row = booking->rows.find({owners[i].investor, owners[i].subscription}); row != booking->rows.end())
-          left[i] -= std::min(lots_in(row->second.quantity), left[i]);
-  if (sum_of_lots(left) == 0) return {};
-  const LotCounts lots = lots_in_proportion(left, std::max<std::int64_t>(lots_in(fill.quantity), 1));
+      for (const auto& [owner, row] : booking->rows) left[owner.second] -= std::min(lots_in(row.quantity), left[owner.second]);
+  const std::int64_t wanted = std::max<std::int64_t>(lots_in(fill.quantity), 1), total = sum_of_lots(left);
+  if (total < wanted) return {};
+  std::vector<Share> rows;
+  for (const auto& [name, weight] : left) rows.push_back({weight, 0, rows.size()});
+  std::vector<std::int64_t> lots(rows.size());
+  allot(rows, total, wanted, lots);
   std::vector<DriftShare> shares;
   Quantity rest = fill.quantity;
-  for (std::size_t i = 0; i < lots.size(); ++i) {
-    if (lots[i] == 0) continue;
-    shares.push_back({owners[i].subscription, quantity_of(lots[i] * sign(fill.quantity)), {}});
+  for (const auto& [name, count] : std::views::zip(left | std::views::keys, lots)) {
+    if (count == 0) continue;
+    shares.push_back({name, quantity_of(count * sign(fill.quantity)), {}});
     rest -= *shares.back().quantity;
   }
   *shares.front().quantity += rest;

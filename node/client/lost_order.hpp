@@ -6,20 +6,19 @@
 
 namespace tally::restoring {
 
-using LotCounts = std::vector<std::int64_t>;  // unsigned, by holder
-
-struct PlannedHolder {
-  InvestorId investor;
-  SubscriptionId subscription;
-  Money target;           // its size is in proportion to this
-  std::int64_t lots = 0;  // held before the order, unsigned
-};
+using LotCounts = std::map<SubscriptionId, std::int64_t>;  // unsigned
 
 std::int64_t sum_of_lots(const LotCounts& lots);
-LotCounts lots_in_proportion(const LotCounts& weights, std::int64_t total);
 
-// Adds or removes `lots`, so that the sizes come closest to the proportions of the targets. Empty if that is impossible.
-LotCounts level_lots(const std::vector<PlannedHolder>& holders, Int128 lots, bool adds);
+struct Claim {
+  SubscriptionId subscription;
+  Int128 target = 0;              // its size is in proportion to this
+  std::int64_t held = 0;          // in lots, before the order
+  std::int64_t most = INT64_MAX;  // that it can trade
+};
+
+// Adds or removes up to `lots`, so that the sizes come closest to the proportions of the targets.
+LotCounts level_lots(const std::vector<Claim>& claims, std::int64_t lots, bool adds = true);
 
 struct LostOrder {
   // The arguments outlive this object.
@@ -30,9 +29,10 @@ struct LostOrder {
   bool is_sibling(const LostFill& other) const;  // nearby, and of another order in the same product
   Quantity quantity_of(std::int64_t lots) const { return Quantity::from_units(lot.units() * lots); }
   std::int64_t lots_in(Quantity quantity) const { return static_cast<std::int64_t>(abs(quantity).units() / lot.units()); }
+  std::int64_t lots_worth(Money value) const;
   const Booking* assignment_of(const LostFill& other) const;
 
-  // The payments that were recorded after the restore, and are dated before the order.
+  // The deposits and payouts that were recorded after the restore, and the backup's deposits that were not invested yet.
   std::vector<const Booking*> lost_payments() const;
   // Includes the further orders of the same decision.
   std::int64_t lots_of_decision() const;
@@ -41,7 +41,7 @@ struct LostOrder {
     return std::min(std::abs(size - lots), std::abs(lots_of_decision() - lots));
   }
   // `left` has the owners' lots of the whole order. The fill takes its part of what the order's earlier fills have left.
-  std::vector<DriftShare> shares_of_fill(const std::vector<PlannedHolder>& owners, LotCounts left) const;
+  std::vector<DriftShare> shares_of_fill(LotCounts left) const;
 
   const LostFill& fill;
   AdmissionContext& context;
@@ -50,7 +50,13 @@ struct LostOrder {
   PastInvestors past;
   Quantity lot;
   LotTerms lot_terms;
-  std::int64_t size = 0;  // in lots, of all its fills
+  std::int64_t size = 0;  // in lots, of all its fills; at least one
+};
+
+// A division of the whole order.
+struct Estimate {
+  LotCounts lots;
+  std::int64_t distance = 0;  // between the order and the trades that its owners would have made
 };
 
 }  // namespace tally::restoring

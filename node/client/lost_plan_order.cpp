@@ -1,6 +1,7 @@
 #include "node/client/lost_plan_order.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "actors/investor/groups.hpp"
 #include "actors/investor/plan_step.hpp"
@@ -56,198 +57,296 @@ Money gather_for_deposit(AllocationParts& parts, Money amount, Money unit) {
   return amount;
 }
 
-void add_holder(const LostOrder& order, InvestorId investor, const PlanPart& wanted, PlanHolders& planned) {
-  const Investor::State& state = order.past.investors.at(investor);
-  for (const PlanPortfolio::Part& part : portfolio_of(state, planned.plan).parts)
-    for (const PlanPortfolio::Member& member : part.members) {
-      if (part.planned != &wanted || member.product != order.fill.product || !member.holding) continue;
-      if (!member.is_active() && !member.has_position()) continue;
-      const Quantity position = member.holding->stake.position;
-      planned.holders.push_back(
-          {investor, member.subscription, std::max(virtual_capital(state), Money{}), order.lots_in(position)});
-      planned.net += position;
-    }
+Money free_cash_of(const Investor::State& state) { return state.unallotted - pooled_cash(state) - state.payable; }
+
+// A deposit that a plan invests, or a payout, within a week of the order. A date does not show the order of events within its
+// day, a bank may date a deposit after its purchases, and a payout follows its sales.
+struct NearbyPayment {
+  InvestorId investor;
+  Money amount;           // negative for a payout
+  std::int64_t delay_ns;  // from the order's day to its own
+  bool is_in_books;       // of the order's time
+};
+
+// The nearest first.
+std::vector<NearbyPayment> nearby_payments(const LostOrder& order) {
+  const TreasuryState& books = order.past.books;
+  std::vector<NearbyPayment> payments;
+  for (const Booking* booking : order.lost_payments()) {
+    const auto& [owner, row] = *booking->rows.begin();
+    const Time at = booking->value_at.value_or(booking->at);
+    const std::int64_t delay_ns = start_of_day(books, at) - start_of_day(books, order.at);
+    const bool may_trade = row.amount > Money{} ? !is_kept_deposit(books.plans, owner.first, booking->key) : delay_ns >= 0;
+    if (may_trade && std::abs(delay_ns) <= payment_delay_ns)
+      payments.push_back({owner.first, row.amount, delay_ns, at <= order.at});
+  }
+  for (const auto& [investor, payout] : books.payouts) payments.push_back({investor, -payout.request.amount, 0, false});
+  std::ranges::stable_sort(payments, {}, [](const NearbyPayment& one) {
+    return std::pair(one.amount > Money{} && one.delay_ns > 0, std::abs(one.delay_ns));
+  });
+  return payments;
 }
 
-// Runs the rule for each holder, with the books from before the lost decision.
-class LostDecision {
+struct Holder {
+  InvestorId investor;
+  SubscriptionId subscription;
+  const InvestmentPlan* plan;  // null if the subscription is outside it
+  std::int64_t held;
+};
+
+// Runs the allocation rule for the holders, with the books from before the lost decision.
+class LostResize {
  public:
-  LostDecision(const LostOrder& order, const PlanHolders& planned, bool adds)
-      : order_(order),
-        planned_(planned),
-        adds_(adds),
-        before_(order.past),
-        due_(next_investment(before_.books, InvestmentStep::fee_sale, &planned.plan, order.at)) {
+  LostResize(const LostOrder& order, const std::set<SubscriptionId>& among, bool adds)
+      : order_(order), adds_(adds), before_(order.past), payments_(nearby_payments(order)) {
     for (const LostFill& other : order.fills) {
       const Booking* booking = other.at <= order.at && !order.is_own(other) ? order.assignment_of(other) : nullptr;
       if (!booking) continue;
-      if (!order.is_nearby(other))
-        for (const auto& [owner, row] : booking->rows) traded_at_[owner.first] = other.at;
-      else if (other.product != order.fill.product)
+      if (order.is_nearby(other) && other.product != order.fill.product) {
         before_.take_out(*booking);
+        continue;
+      }
+      for (const auto& [owner, row] : booking->rows) {
+        moved_.insert(owner.first);
+        if (sign(other.quantity) == sign(order.fill.quantity) && !order.is_nearby(other)) traded_at_[owner.first] = other.at;
+      }
     }
-    for (const auto& [serial, booking] : before_.books.bookings.kept)
-      if (serial > before_.books.restore.bookings_before && is_flow(booking.id.kind) && !booking.reversed_by)
-        note_payment(booking);
-    for (const PlanPart& part : planned.plan.parts)
-      for (const ProductId product : part.products)
-        if (const PastSource past = past_source(order, planned.holders, part.source, product); past.open.direction.value != 0) {
-          sources_.push_back(past.open);
-          is_estimate_ = is_estimate_ || (past.is_estimate && product == order.fill.product);
-        }
-    std::ranges::sort(sources_, {}, [](const SourceDirection& source) { return std::pair(source.source, source.product); });
+    for (const auto& [investor, state] : order.past.investors) add_holders(investor, state, among);
+    for (NearbyPayment& payment : payments_) {
+      if (payment.delay_ns >= 0) book_if_traded(payment);
+      if (payment.is_in_books && (payment.amount > Money{}) != adds) moved_.insert(payment.investor);
+    }
   }
 
-  // If the rule buys none of the product, the deposits themselves are the weights.
-  RuleOrder for_payments() const {
-    RuleOrder rule = each_holder([&](const PlannedHolder& holder) {
-      return lots_for_payment(holder, amount_in(paid_, holder), amount_in(paid_today_, holder));
-    });
-    for (std::size_t i = 0; adds_ && sum_of_lots(rule.lots) == 0 && i < rule.lots.size(); ++i)
-      rule.weights[i] = static_cast<std::int64_t>(amount_in(paid_, planned_.holders[i]).units() / one_cent.units());
-    return rule;
-  }
-  // A bank statement may date a deposit after its purchases.
-  RuleOrder for_later_deposits() const {
-    return each_holder([&](const PlannedHolder& holder) {
-      return lots_for_payment(holder, amount_in(dated_later_, holder), amount_in(dated_later_, holder));
-    });
-  }
-  RuleOrder for_fees() const {
-    return each_holder([&](const PlannedHolder& holder) { return adds_ ? 0 : lots_for_fees(holder); });
-  }
-  RuleOrder for_rebalance() const {
-    RuleOrder rule = each_holder([&](const PlannedHolder& holder) { return lots_for_rebalance(holder); });
-    rule.is_rebalance = true;
-    return rule;
-  }
-
-  bool deposits_cover_order() const {
-    Money sum;
-    for (const PlannedHolder& holder : planned_.holders) sum += amount_in(paid_, holder);
-    return adds_ && sum.units() >= order_.lot_terms.value.units() * order_.size;
+  ResizeEstimate estimate() const {
+    if (holders_.empty()) return {};
+    const auto distance = [&](const LotCounts& lots) { return order_.distance_from(sum_of_lots(lots)); };
+    LotCounts ruled, targets;
+    for (const Holder& holder : holders_) {
+      const std::int64_t target = targets[holder.subscription] = rebalanced_lots(holder);
+      ruled[holder.subscription] = std::max<std::int64_t>(adds_ ? target - holder.held : holder.held - target, 0);
+    }
+    const std::vector<LotCounts> paid = lots_for_payments();
+    const auto nearest = std::ranges::min_element(paid, {}, distance);
+    if (nearest != paid.end() && distance(*nearest) <= 2 * distance(ruled))
+      return {{divide(*nearest, *nearest, false), distance(*nearest)}, true};
+    if (const LotCounts fees = lots_for_fees(); !fees.empty() && distance(fees) <= distance(ruled))
+      return {{divide(fees, fees, false), distance(fees)}, true};
+    if (const LotCounts deposits = due_deposits(); distance(ruled) > order_.size / 2 && !deposits.empty())
+      return {{divide(deposits, {}, false), order_.size}, true};
+    return {{divide(targets, ruled, true), distance(ruled)}, false};
   }
 
  private:
-  static Money amount_in(const InvestorAmounts& amounts, const PlannedHolder& holder) {
-    return amounts.contains(holder.investor) ? amounts.at(holder.investor) : Money{};
-  }
-
-  // A deposit precedes its purchases, and a payout follows its sales. A date does not show the order of events within its day.
-  void note_payment(const Booking& payment) {
-    const auto& [owner, row] = *payment.rows.begin();
-    const InvestorId investor = owner.first;
-    const Time at = payment.value_at.value_or(payment.at), date = start_of_day(before_.books, at);
-    const Time day = start_of_day(before_.books, order_.at);
-    const bool has_traded_since = traded_at_.contains(investor) && traded_at_.at(investor) >= date;
-    const bool is_deposit = row.amount > Money{};
-    const bool is_invested = is_deposit && !is_kept_deposit(before_.books.plans, investor, payment.key);
-    if (is_invested && at <= order_.at && date == day && !has_traded_since) later_today_[investor] += row.amount;
-    if (is_invested && adds_ && at > order_.at && date - day <= payment_delay_ns) dated_later_[investor] += row.amount;
-    const bool is_due = is_deposit ? is_invested && at <= order_.at && (date == day || !has_traded_since) : date >= day;
-    if (is_due && is_deposit == adds_ && std::abs(date - day) <= payment_delay_ns) {
-      paid_[investor] += abs(row.amount);
-      if (!is_deposit && at <= order_.at) paid_today_[investor] -= row.amount;
-    } else if (at <= order_.at) {
-      traded_at_.try_emplace(investor);  // its capital has moved too
+  void add_holders(InvestorId investor, const Investor::State& state, const std::set<SubscriptionId>& among) {
+    const InvestmentPlan* plan = plan_of(before_.books, investor);
+    std::set<SubscriptionId> planned;
+    for (const PlanPortfolio::Part& part : (plan ? portfolio_of(state, *plan) : PlanPortfolio{}).parts)
+      for (const PlanPortfolio::Member& member : part.members)
+        if (member.is_listed && direction_of(part.planned->source, member.product) != 0 && member.is_active())
+          planned.insert(member.subscription);
+    for (const auto& [name, holding] : state.holdings) {
+      if (!among.contains(name)) continue;
+      const Quantity position = holding.stake.position;
+      const int side = position != Quantity{}   ? sign(position)
+                       : planned.contains(name) ? direction_of(holding.source, holding.product)
+                                                : 0;
+      if (side == (adds_ ? 1 : -1) * sign(order_.fill.quantity))
+        holders_.push_back({investor, name, planned.contains(name) ? plan : nullptr, order_.lots_in(position)});
     }
   }
 
-  RuleOrder each_holder(const auto& lots_of) const {
-    LotCounts lots;
-    for (const PlannedHolder& holder : planned_.holders) lots.push_back(lots_of(holder));
-    return {lots, lots, is_estimate_};
+  int direction_of(SignalSourceId source, ProductId product) {
+    if (!sources_.contains({source, product})) sources_[{source, product}] = past_source(order_, source, product);
+    return sources_.at({source, product}).direction.value;
   }
 
-  // `absent` is the cash that the investor had before the decision, and that the books of that time lack.
-  std::int64_t lots_for_payment(const PlannedHolder& holder, Money paid, Money absent) const {
-    if (paid == Money{}) return 0;
+  // A payment of the order's day or later had been made already if the investor is nearer to the plan with it.
+  void book_if_traded(NearbyPayment& payment) {
+    Investor::State& state = before_.investors.at(payment.investor);
+    if (std::exchange(payment.is_in_books, false)) state.unallotted -= payment.amount;
+    const InvestmentPlan* plan = plan_of(before_.books, payment.investor);
+    if (!plan || !moved_.contains(payment.investor)) return;
+    const auto distance_with = [&](Money amount) {
+      Investor::State tried = state;
+      tried.unallotted += amount;
+      pool_capital(tried, *plan);
+      Money distance = std::max(-virtual_capital(tried), Money{});
+      for (const AllocationPart& part : allocate(tried, portfolio_of(tried, *plan), *plan, Flow::rebalance, {}).parts)
+        distance += part.capital_of(std::abs(part.lots - part.held));
+      return distance;
+    };
+    payment.is_in_books = distance_with(payment.amount) < distance_with({});
+    if (payment.is_in_books) state.unallotted += payment.amount;
+  }
+
+  // An earlier day's deposit was spent by the first purchases after it.
+  bool may_have_caused(const NearbyPayment& payment) const {
+    const auto traded = traded_at_.find(payment.investor);
+    return (payment.amount > Money{}) == adds_ && (payment.delay_ns >= 0 || traded == traded_at_.end() ||
+                                                   traded->second < start_of_day(before_.books, order_.at) + payment.delay_ns);
+  }
+
+  // The trades for each payment alone, and for the nearest two, three and so on together.
+  std::vector<LotCounts> lots_for_payments() const {
+    std::vector<LotCounts> alone, together;
+    std::map<InvestorId, std::vector<NearbyPayment>> by_investor;
+    for (const NearbyPayment& payment : payments_) {
+      if (!may_have_caused(payment)) continue;
+      by_investor[payment.investor].push_back(payment);
+      alone.emplace_back();
+      together.push_back(together.empty() ? LotCounts{} : together.back());
+      for (const Holder& holder : holders_) {
+        if (holder.investor != payment.investor) continue;
+        alone.back()[holder.subscription] = lots_for(holder, {payment});
+        together.back()[holder.subscription] = lots_for(holder, by_investor[payment.investor]);
+      }
+    }
+    alone.append_range(together);
+    std::erase_if(alone, [](const LotCounts& lots) { return sum_of_lots(lots) == 0; });
+    return alone;
+  }
+
+  std::int64_t lots_for(const Holder& holder, const std::vector<NearbyPayment>& payments) const {
     Investor::State state = before_.investors.at(holder.investor);
-    state.unallotted += absent;
-    const bool has_lost_moves = traded_at_.contains(holder.investor);
-    if (has_lost_moves) pool_capital(state, planned_.plan);
-    if (!adds_) return lots_by_rule(state, holder, Flow::payout, paid);
+    Money paid;
+    for (const NearbyPayment& payment : payments) {
+      paid += abs(payment.amount);
+      if (payment.is_in_books != adds_) state.unallotted += abs(payment.amount);
+    }
+    if (!holder.plan) return adds_ ? 0 : std::min(order_.lots_worth(paid - free_cash_of(state)), holder.held);
+    const bool has_moved = moved_.contains(holder.investor);
+    if (has_moved) pool_capital(state, *holder.plan);
+    if (!adds_) return std::max<std::int64_t>(holder.held - lots_after(state, holder, Flow::payout, paid), 0);
     const Money cash = std::max(free_cash_of(state), Money{});
-    return lots_by_rule(state, holder, Flow::deposit, has_lost_moves ? cash : std::min(cash, paid), !has_lost_moves);
-  }
-
-  // The deposits of that day that have bought nothing yet came later, or they would have been invested before.
-  std::int64_t lots_for_rebalance(const PlannedHolder& holder) const {
-    Investor::State state = before_.investors.at(holder.investor);
-    state.unallotted -= amount_in(later_today_, holder);
-    pool_capital(state, planned_.plan);
-    return lots_by_rule(state, holder, adds_ ? Flow::purchase : Flow::rebalance, {});
+    return lots_after(state, holder, Flow::deposit, has_moved ? cash : std::min(cash, paid), !has_moved) - holder.held;
   }
 
   // The fees are those that are still unpaid, so the earlier sales of the same collection stay in the books.
-  std::int64_t lots_for_fees(const PlannedHolder& holder) const {
-    if (!before_.books.fees.balances.contains(holder.investor)) return 0;
-    const Investor::State& state = order_.past.investors.at(holder.investor);
-    const InvestmentRow row{holder.investor, uncollectable_fees(before_.books, holder.investor)};
-    const Moment moment{.now = order_.at, .self = holder.investor.symbol()};
-    std::uint64_t sequence = 0;
-    std::vector<Event> events;
-    Out<Investor::Events> out({Investor::kind, moment.self}, sequence, events);
-    PlanStep(state, due_, row, moment, out).run();
-    for (const Event& event : events)
-      if (const auto* request = get_if<ResizeRequested>(&event.body))
-        for (const KeptPosition& kept : request->kept)
-          if (kept.subscription == holder.subscription) return holder.lots - order_.lots_in(kept.size);
-    return 0;
+  LotCounts lots_for_fees() const {
+    LotCounts lots;
+    for (const Holder& holder : holders_) {
+      if (adds_ || !before_.books.fees.balances.contains(holder.investor)) continue;
+      const InvestmentRow row{holder.investor, uncollectable_fees(before_.books, holder.investor)};
+      const Moment moment{.now = order_.at, .self = holder.investor.symbol()};
+      const InvestmentDue due = due_for(plan_of(before_.books, holder.investor));
+      std::uint64_t sequence = 0;
+      std::vector<Event> events;
+      Out<Investor::Events> out({Investor::kind, moment.self}, sequence, events);
+      PlanStep(order_.past.investors.at(holder.investor), due, row, moment, out).run();
+      for (const Event& event : events)
+        if (const auto* request = get_if<ResizeRequested>(&event.body))
+          for (const KeptPosition& kept : request->kept)
+            if (kept.subscription == holder.subscription && order_.lots_in(kept.size) < holder.held)
+              lots[holder.subscription] = holder.held - order_.lots_in(kept.size);
+    }
+    return lots;
   }
 
-  static Money free_cash_of(const Investor::State& state) { return state.unallotted - pooled_cash(state) - state.payable; }
+  // The deposits in cents, if they can have paid for the order although the rule buys other products with them.
+  LotCounts due_deposits() const {
+    LotCounts cents;
+    std::int64_t affordable = 0;
+    for (const Holder& holder : holders_)
+      for (const NearbyPayment& payment : payments_)
+        if (adds_ && payment.investor == holder.investor && payment.delay_ns <= 0 && may_have_caused(payment)) {
+          cents[holder.subscription] += static_cast<std::int64_t>(payment.amount.units() / one_cent.units());
+          affordable += std::min(order_.lots_worth(payment.amount), capacity_of(holder));
+        }
+    return affordable >= order_.size ? cents : LotCounts{};
+  }
 
-  std::int64_t lots_by_rule(Investor::State& state, const PlannedHolder& holder, Flow flow, Money amount,
-                            bool gathers = false) const {
-    const Money unit = due_.minimum_unit;
+  std::int64_t rebalanced_lots(const Holder& holder) const {
+    if (!holder.plan) return holder.held;
+    Investor::State state = before_.investors.at(holder.investor);
+    pool_capital(state, *holder.plan);
+    return lots_after(state, holder, adds_ ? Flow::purchase : Flow::rebalance, {});
+  }
+
+  InvestmentDue due_for(const InvestmentPlan* plan) const {
+    return next_investment(before_.books, InvestmentStep::fee_sale, plan, order_.at);
+  }
+
+  PlanAllocation allocate(const Investor::State& state, const PlanPortfolio& portfolio, const InvestmentPlan& plan, Flow flow,
+                          Money amount, bool gathers = false) const {
+    const InvestmentDue due = due_for(&plan);
+    const auto is_open = [](const SourceDirection& source) { return source.direction.value != 0; };
+    const auto sources = sources_ | std::views::values | std::views::filter(is_open) | std::ranges::to<std::vector>();
+    const Money unit = due.minimum_unit;
     const Money overdraft_max = Money::from_units(std::max(virtual_capital(state), Money{}).units() / 100);
-    if (adds_) take_free_slot(state, holder.subscription);
-    const PlanPortfolio portfolio = portfolio_of(state, planned_.plan);
     amount = whole_units(amount, unit).whole;
     const Money cash = free_cash_of(state) - (flow == Flow::deposit ? amount : Money{});
-    PlanAllocation allocation(state, portfolio, {flow, cash, unit, due_.lots, sources_, due_.allows_credit, due_.costs});
+    PlanAllocation allocation(state, portfolio, {flow, cash, unit, due.lots, sources, due.allows_credit, due.costs});
     if (gathers) amount = gather_for_deposit(allocation.parts, amount, unit);
     allocate_by_weight(allocation.parts, {flow, unit, amount, overdraft_max});
-    for (std::size_t i = 0; i < allocation.parts.size(); ++i)
-      if (const auto* member = allocation.places[i].member; member && member->subscription == holder.subscription)
-        return std::max<std::int64_t>((allocation.parts[i].lots - allocation.parts[i].held) * (adds_ ? 1 : -1), 0);
-    return 0;
+    return allocation;
+  }
+
+  std::int64_t lots_after(Investor::State& state, const Holder& holder, Flow flow, Money amount, bool gathers = false) const {
+    if (adds_) take_free_slot(state, holder.subscription);
+    const PlanPortfolio portfolio = portfolio_of(state, *holder.plan);
+    const PlanAllocation allocation = allocate(state, portfolio, *holder.plan, flow, amount, gathers);
+    for (const auto& [part, place] : std::views::zip(allocation.parts, allocation.places))
+      if (place.member && place.member->subscription == holder.subscription) return holder.held + part.lots - part.held;
+    return holder.held;
+  }
+
+  std::int64_t capacity_of(const Holder& holder) const {
+    return adds_ ? affordable_lots(order_, holder.investor, holder.subscription) : holder.held;
+  }
+
+  // The weights are of the trades, or of the positions afterwards if `levels`. Nobody sells more than they held. Nobody buys more
+  // than the rule gives them or their cash allows, while somebody else has cash.
+  LotCounts divide(const LotCounts& weights, const LotCounts& ruled, bool levels) const {
+    const auto count_in = [](const LotCounts& lots, const Holder& holder) {
+      return lots.contains(holder.subscription) ? lots.at(holder.subscription) : 0;
+    };
+    const bool has_plan = std::ranges::any_of(holders_, &Holder::plan);
+    std::vector<Claim> claims;
+    for (const Holder& holder : holders_)
+      if (holder.plan || !levels || !has_plan)
+        claims.push_back({holder.subscription, sum_of_lots(weights) > 0 ? count_in(weights, holder) : holder.held,
+                          levels ? holder.held : 0, std::max(capacity_of(holder), count_in(ruled, holder))});
+    LotCounts lots = level_lots(claims, order_.size, adds_ || !levels);
+    for (const bool overdraws : {false, adds_}) {
+      claims.clear();
+      for (const Holder& holder : holders_) {
+        const std::int64_t room = std::max<std::int64_t>(capacity_of(holder) - count_in(lots, holder), 0);
+        const Money equity = std::max(virtual_capital(order_.past.investors.at(holder.investor)), one_cent);
+        claims.push_back(overdraws ? Claim{holder.subscription, equity.units() / one_cent.units()}
+                                   : Claim{holder.subscription, room, 0, room});
+      }
+      for (const auto& [name, more] : level_lots(claims, order_.size - sum_of_lots(lots))) lots[name] += more;
+    }
+    return lots;
   }
 
   const LostOrder& order_;
-  const PlanHolders& planned_;
   bool adds_;
   PastInvestors before_;  // without the decision's trades in other products
-  InvestmentDue due_;
-  std::vector<SourceDirection> sources_;
-  bool is_estimate_ = false;
-  std::map<InvestorId, Time> traded_at_;  // the last lost trade of each investor whose capital a lost step may have moved
-  InvestorAmounts paid_;                  // the payments in the order's direction that may have caused it, unsigned
-  InvestorAmounts paid_today_;            // the payouts among them that the books of that time have paid already
-  InvestorAmounts dated_later_;           // the deposits of the days after the order
-  InvestorAmounts later_today_;           // the deposits that a rebalance had not seen
+  std::vector<NearbyPayment> payments_;
+  std::vector<Holder> holders_;
+  std::map<std::pair<SignalSourceId, ProductId>, SourceDirection> sources_;
+  std::set<InvestorId> moved_;            // a lost step may have moved their capital
+  std::map<InvestorId, Time> traded_at_;  // their last lost trade on the order's side
 };
 
 }  // namespace
 
-PlanHolders holders_of(const LostOrder& order, const InvestmentPlan& plan, const PlanPart& part) {
-  PlanHolders planned{plan};
-  for (const auto& [investor, follower] : order.past.books.plans.followers)
-    if (follower.plan == plan.name) add_holder(order, investor, part, planned);
-  return planned;
+ResizeEstimate estimate_resize(const LostOrder& order, const std::set<SubscriptionId>& among, bool adds) {
+  return LostResize(order, among, adds).estimate();
 }
 
-// A purchase belongs to the deposits that can have paid for it, unless a rebalance gives the same order within 2 %.
-RuleOrder rule_order(const LostOrder& order, const PlanHolders& planned, bool adds) {
-  const LostDecision decision(order, planned, adds);
-  const auto distance = [&](const RuleOrder& rule) {
-    return std::pair(sum_of_lots(rule.weights) == 0, order.distance_from(sum_of_lots(rule.lots)));
-  };
-  RuleOrder payments = decision.for_payments();
-  const RuleOrder rebalance = decision.for_rebalance();
-  if (decision.deposits_cover_order() && distance(rebalance).second * 50 > order.size) return payments;
-  return std::ranges::min({payments, decision.for_fees(), rebalance, decision.for_later_deposits()}, {}, distance);
+std::int64_t affordable_lots(const LostOrder& order, InvestorId investor, SubscriptionId subscription) {
+  const Investor::State& state = order.past.investors.at(investor);
+  Money cash = virtual_capital(state) + state.payable;  // fees that have only accrued need no cash yet
+  for (const auto& [name, holding] : state.holdings)
+    cash += holding.stake.payable - required_equity(holding.stake, holding.stake.position, mark_of(state, holding.product),
+                                                    std::max(holding.terms.leverage_max, Ratio::whole(1)));
+  for (const NearbyPayment& payment : nearby_payments(order))
+    if (payment.investor == investor && payment.is_in_books == (payment.amount < Money{})) cash += abs(payment.amount);
+  const Ratio leverage = std::max(state.holdings.at(subscription).terms.leverage_max, Ratio::whole(1));
+  return order.lots_worth(scaled(std::max(cash, Money{}), leverage, Ratio::whole(1), Rounding::down));
 }
 
 }  // namespace tally::restoring

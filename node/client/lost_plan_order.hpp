@@ -1,27 +1,19 @@
-// The order that a plan's allocation rule would have placed at the time of a lost order. The recorded payments and the unpaid
-// fees show who had a cause to trade. Without such a cause, the order was a rebalance or reinvested income.
+// The division of a lost order that has resized open positions. It goes to the lost payments if some fit it, and otherwise to all
+// holders by their equity. In both cases, the plan's allocation rule gives each holder's trade.
 #pragma once
 
 #include "node/client/lost_order.hpp"
 
 namespace tally::restoring {
 
-// A plan's followers in the product of the order.
-struct PlanHolders {
-  const InvestmentPlan& plan;
-  std::vector<PlannedHolder> holders{};
-  Quantity net{};  // their position
+struct ResizeEstimate : Estimate {
+  bool by_payments = false;
 };
 
-PlanHolders holders_of(const LostOrder& order, const InvestmentPlan& plan, const PlanPart& part);
+// Only the subscriptions in `among` get lots. `adds` selects those that the order would increase, or else reduce.
+ResizeEstimate estimate_resize(const LostOrder& order, const std::set<SubscriptionId>& among, bool adds);
 
-struct RuleOrder {
-  LotCounts lots;
-  LotCounts weights{};       // by which the order is divided. All are zero if nobody had a cause to trade
-  bool is_estimate = false;  // no recorded signal has the position's stop ratio
-  bool is_rebalance = false;
-};
-
-RuleOrder rule_order(const LostOrder& order, const PlanHolders& planned, bool adds);
+// The most that the investor's idle cash can have added to the subscription, with all deposits of the following week.
+std::int64_t affordable_lots(const LostOrder& order, InvestorId investor, SubscriptionId subscription);
 
 }  // namespace tally::restoring

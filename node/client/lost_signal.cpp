@@ -6,7 +6,6 @@
 #include "actors/investor/plan_allocation.hpp"
 #include "actors/rules/trading_costs.hpp"
 #include "actors/subscription/sizing.hpp"
-#include "actors/treasury/plans/lost_flows.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "market/lots/lots.hpp"
 #include "node/account/admission/position_history.hpp"
@@ -14,6 +13,8 @@
 
 namespace tally::restoring {
 namespace {
+
+constexpr Ratio tightest_stop = per_mille(1);
 
 // The part of a group's capital that one slot gets.
 Money slot_capital(const Investor::State& state, GroupId name) {
@@ -35,54 +36,64 @@ Money capital_deposited_later(const PastInvestors& past, const Investor::State& 
   return missing > Money{} ? prorated(missing, gain_of(subscription), gains) : Money{};
 }
 
-// Whether a lost trade has resized the position of an investor without a payment. Only a whole trade shows that, because an entry
-// or an exit can have several fills and retries.
-bool follows_rebalance(const LostOrder& order, const InvestorAmounts& paid) {
-  struct Trade {
-    Quantity before, after, lot;
-    const LostFill* last = nullptr;
-
-    bool resizes() const { return sign(before) == sign(after) && std::min(abs(before), abs(after)) >= lot; }
-    bool enters() const { return !resizes() && abs(after) >= lot; }
-  };
-  std::map<SubscriptionId, std::vector<Trade>> trades;
-  for (const LostFill& other : order.fills) {
-    const Booking* booking = other.at <= order.at && !order.is_own(other) ? order.assignment_of(other) : nullptr;
-    if (!booking) continue;
-    const Quantity lot = order.past.books.markets.at(other.product).terms.lot;
-    const auto continues = [&](const Trade& trade, Quantity quantity) {
-      return sign(trade.after - trade.before) == sign(quantity) &&
-             ((!other.order.empty() && other.order == trade.last->order) ||
-              other.at - trade.last->at <= lost_trade_gap_ns(trade.enters()));
-    };
-    for (const auto& [owner, row] : booking->rows) {
-      if (paid.contains(owner.first) || row.quantity == Quantity{}) continue;
-      std::vector<Trade>& own = trades[owner.second];
-      if (own.empty() || !continues(own.back(), row.quantity)) own.push_back({row.position_after - row.quantity, {}, lot});
-      own.back().after = row.position_after;
-      own.back().last = &other;
-    }
-  }
-  return std::ranges::any_of(trades, [](const auto& own) { return std::ranges::any_of(own.second, &Trade::resizes); });
-}
-
 // A plan gives its part a share of each payment, and of the whole equity at a rebalance.
-void size_by_plan(const LostOrder& order, SourceFollower& follower, const PlanPart& part, const InvestorAmounts& paid) {
+void size_by_plan(SourceFollower& follower, const PlanPart& part, Money equity, Money paid) {
   const auto share_of = [&](Money amount) {
     return prorated(amount, part.weight, Ratio::whole(std::max<std::int64_t>(part.slots, 1)));
   };
-  const Money by_weight = share_of(virtual_capital(order.past.investors.at(follower.investor)));
-  const bool follows_equity = part.slots > 0 || follows_rebalance(order, paid);
-  const Money added = paid.contains(follower.investor) ? share_of(paid.at(follower.investor)) : Money{};
-  follower.capital = follows_equity ? by_weight : follower.capital + added;
-  follower.is_capital_estimated = follows_equity || added != Money{};
-  // A bank statement may date a deposit after its purchase.
-  const Money present = virtual_capital(order.context.reading().state<Investor>(follower.investor.symbol()));
-  follower.capital_max = std::max({follower.capital, by_weight, share_of(present)});
+  follower.rebalanced = share_of(equity);
+  follower.capital = part.slots > 0 ? follower.rebalanced : follower.capital + share_of(paid);
 }
 
-std::int64_t lots_worth(const LostOrder& order, Money value) {
-  return order.lot_terms.value > Money{} ? static_cast<std::int64_t>(value.units() / order.lot_terms.value.units()) : 0;
+// The value of the position that an entry gets, before it is rounded to lots.
+Money entry_value(const LostOrder& order, SubscriptionTerms terms, Money capital, Ratio stop_ratio) {
+  if (!terms.active || capital <= Money{}) return {};
+  if (!order.past.books.allows_credit) terms.leverage_max = std::min(terms.leverage_max, cash_account_share);
+  const Price one = Price::whole(1);
+  const Money value = notional(one, size_of({capital, stop_ratio, one, Quantity::parse("0.0001")}, terms), 1);
+  return order.lot_terms.margin > Money{} ? std::min(value, prorated(capital, order.lot_terms.value, order.lot_terms.margin))
+                                          : value;
+}
+
+// The lost signal's stop ratio is known only if the source has kept its direction since.
+std::pair<Ratio, Ratio> possible_stop_ratios(const LostOrder& order, SignalSourceId source) {
+  const auto present = order.past.books.plans.sources.find({source, order.fill.product});
+  const bool may_have_turned = std::ranges::any_of(order.fills, [&](const LostFill& other) {
+    return other.product == order.fill.product && other.at > order.at && sign(other.quantity) != sign(order.fill.quantity);
+  });
+  if (present == order.past.books.plans.sources.end() || present->second.direction.value != sign(order.fill.quantity) ||
+      may_have_turned || order.past.has_left(source, order.fill.product, present->second.direction))
+    return {tightest_stop, Ratio::whole(1)};
+  return {present->second.stop_ratio_min, present->second.stop_ratio_max};
+}
+
+EntryEstimate entry_with(const LostOrder& order, const SourceFollowers& followers, Money SourceFollower::*capital) {
+  std::map<SignalSourceId, std::pair<Ratio, Ratio>> possible;
+  for (const SourceFollower& one : followers)
+    if (!possible.contains(one.source)) possible[one.source] = possible_stop_ratios(order, one.source);
+  const auto value_at = [&](const SourceFollower& one, Ratio ratio) {
+    const auto [tightest, widest] = possible.at(one.source);
+    return entry_value(order, one.terms, one.*capital, std::clamp(ratio, tightest, widest));
+  };
+  const auto lots_at = [&](Ratio ratio) {
+    std::int64_t lots = 0;
+    for (const SourceFollower& one : followers)
+      lots += one.exits + std::max<std::int64_t>(order.lots_worth(value_at(one, ratio)) - one.kept, 0);
+    return lots;
+  };
+  Ratio low = tightest_stop, high = Ratio::whole(1);
+  const bool is_size_known = lots_at(low) == lots_at(high);
+  for (const std::int64_t lots = order.lots_of_decision(); high.units() - low.units() > 1;) {
+    const Ratio middle = Ratio::from_units(low.units() + (high.units() - low.units()) / 2);
+    (lots_at(middle) >= lots ? low : high) = middle;
+  }
+  std::vector<Claim> claims;
+  for (const SourceFollower& one : followers)
+    claims.push_back({one.subscription, value_at(one, low).units() / one_cent.units(), one.kept});
+  LotCounts lots = level_lots(claims, order.size - sum_over(followers, &SourceFollower::exits));
+  for (const SourceFollower& one : followers) lots[one.subscription] += one.exits;
+  const auto [tightest, widest] = possible.begin()->second;
+  return {{std::move(lots), order.distance_from(lots_at(low))}, std::clamp(low, tightest, widest), is_size_known};
 }
 
 // Null if no lost fill has opened the subscriptions' position, which is `net`.
@@ -128,15 +139,15 @@ std::int64_t sum_over(const SourceFollowers& followers, std::int64_t SourceFollo
 SourceFollowers followers_of(const LostOrder& order, SignalSourceId source) {
   InvestorAmounts paid;
   for (const Booking* payment : order.lost_payments())
-    for (const auto& [owner, row] : payment->rows) paid[owner.first] += row.amount;
+    for (const auto& [owner, row] : payment->rows)
+      if (payment->value_at.value_or(payment->at) <= order.at) paid[owner.first] += row.amount;
   SourceFollowers followers;
   for (const auto& [investor, state] : order.past.investors)
     for (const auto& [name, holding] : state.holdings) {
       if (holding.source != source || holding.product != order.fill.product) continue;
       const Money capital =
           holding.group ? slot_capital(state, *holding.group) : equity(holding.stake, mark_of(state, holding.product));
-      SourceFollower follower{investor, name, holding.terms, capital, capital};
-      follower.is_capital_estimated = holding.group.has_value();
+      SourceFollower follower{name, source, holding.terms, capital, capital};
       const Quantity position = holding.stake.position;
       (sign(position) == sign(order.fill.quantity) ? follower.kept : follower.exits) = order.lots_in(position);
       const InvestmentPlan* plan = plan_of(order.past.books, investor);
@@ -144,85 +155,49 @@ SourceFollowers followers_of(const LostOrder& order, SignalSourceId source) {
       for (const PlanPortfolio::Part& part : portfolio.parts) {
         const auto member = std::ranges::find(part.members, name, &PlanPortfolio::Member::subscription);
         if (!plan || member == part.members.end()) continue;
-        follower.plan = plan->name;
+        follower.is_in_plan = true;
         if (member->is_retired()) follower.terms = planned_terms(state, *part.planned, &holding);
         follower.terms.active = member->is_active();
-        size_by_plan(order, follower, *part.planned, paid);
+        size_by_plan(follower, *part.planned, virtual_capital(state), paid[investor]);
       }
-      const bool has_undated_change = follower.plan.empty() && order.past.changed_later.contains(name);
-      if (has_undated_change) {
-        follower.capital -= capital_deposited_later(order.past, state, name);
-        follower.is_capital_estimated = true;
-      }
+      const bool has_undated_change = !follower.is_in_plan && order.past.changed_later.contains(name);
+      if (has_undated_change) follower.rebalanced = follower.capital -= capital_deposited_later(order.past, state, name);
       if (follower.terms.active || position != Quantity{} || has_undated_change) followers.push_back(follower);
     }
   return followers;
 }
 
-Money entry_value(const LostOrder& order, SubscriptionTerms terms, Money capital, Ratio stop_ratio) {
-  if (!terms.active || capital <= Money{}) return {};
-  if (!order.past.books.allows_credit) terms.leverage_max = std::min(terms.leverage_max, cash_account_share);
-  const Price one = Price::whole(1);
-  const Money value = notional(one, size_of({capital, stop_ratio, one, Quantity::parse("0.0001")}, terms), 1);
-  return order.lot_terms.margin > Money{} ? std::min(value, prorated(capital, order.lot_terms.value, order.lot_terms.margin))
-                                          : value;
-}
-
-std::int64_t lots_of_signal(const LostOrder& order, const SourceFollowers& followers, Ratio stop_ratio) {
-  std::int64_t lots = 0;
-  for (const SourceFollower& follower : followers) {
-    const std::int64_t wanted = lots_worth(order, entry_value(order, follower.terms, follower.capital, stop_ratio));
-    lots += follower.exits + std::max<std::int64_t>(wanted - follower.kept, 0);
-  }
-  return lots;
-}
-
-std::pair<Ratio, Ratio> possible_stop_ratios(const LostOrder& order, SignalSourceId source) {
-  const auto present = order.past.books.plans.sources.find({source, order.fill.product});
-  const bool may_have_turned = std::ranges::any_of(order.fills, [&](const LostFill& other) {
-    return other.product == order.fill.product && other.at > order.at && sign(other.quantity) != sign(order.fill.quantity);
+// Once the source is open, only a further order of the same entry adds to positions, and only outsiders join it by a signal.
+EntryEstimate estimate_entry(const LostOrder& order, SourceFollowers followers) {
+  const bool continues =
+      std::ranges::any_of(order.fills, [&](const LostFill& other) { return order.is_sibling(other) && !other.open; });
+  std::set<SignalSourceId> open{holding_source(), delivery_source()};
+  for (const SourceFollower& one : followers)
+    if (one.kept > 0 && !continues) open.insert(one.source);
+  std::erase_if(followers, [&](const SourceFollower& one) {
+    return open.contains(one.source) && (one.kept > 0 || one.is_in_plan || one.source == delivery_source());
   });
-  if (present == order.past.books.plans.sources.end() || present->second.direction.value != sign(order.fill.quantity) ||
-      may_have_turned || order.past.has_left(source, order.fill.product, present->second.direction))
-    return {tightest_stop, Ratio::whole(1)};
-  return {present->second.stop_ratio_min, present->second.stop_ratio_max};
+  if (followers.empty() || order.size <= sum_over(followers, &SourceFollower::exits)) return {};
+  return std::ranges::min(
+      {entry_with(order, followers, &SourceFollower::capital), entry_with(order, followers, &SourceFollower::rebalanced)}, {},
+      &Estimate::distance);
 }
 
-Ratio closest_stop_ratio(const LostOrder& order, const SourceFollowers& followers, SignalSourceId source) {
-  auto [low, high] = possible_stop_ratios(order, source);
-  const std::int64_t lots = order.lots_of_decision();
-  while (high.units() - low.units() > 1) {
-    const Ratio middle = Ratio::from_units(low.units() + (high.units() - low.units()) / 2);
-    (lots_of_signal(order, followers, middle) >= lots ? low : high) = middle;
-  }
-  return low;
-}
-
-PastSource past_source(const LostOrder& order, const std::vector<PlannedHolder>& holders, SignalSourceId source,
-                       ProductId product) {
+SourceDirection past_source(const LostOrder& order, SignalSourceId source, ProductId product) {
+  if (source == holding_source()) return {source, product, {1}, Ratio::whole(1), Ratio::whole(1)};
   std::set<SubscriptionId> owners;
   Quantity net;
-  for (const PlannedHolder& holder : holders)
-    for (const auto& [name, holding] : order.past.investors.at(holder.investor).holdings)
+  for (const auto& [investor, state] : order.past.investors)
+    for (const auto& [name, holding] : state.holdings)
       if (holding.source == source && holding.product == product && owners.insert(name).second) net += holding.stake.position;
-  const LostFill* opening = opening_fill(order, product, owners, net);
-  for (const LostFill& other : order.fills)  // a source without a position is open only if the same decision enters it
-    if (net == Quantity{} && other.product == product && order.is_nearby(other) && other.open) net = other.quantity;
-  PastSource past{{source, product, {static_cast<std::int8_t>(sign(net))}, Ratio::whole(1), Ratio::whole(1)}};
-  if (net == Quantity{} || source == holding_source()) return past;
-  std::optional<Ratio> ratio;
-  if (opening) {
+  SourceDirection past{source, product, {static_cast<std::int8_t>(sign(net))}, tightest_stop, tightest_stop};
+  if (const LostFill* opening = opening_fill(order, product, owners, net)) {
     const LostOrder entry(*opening, order.context);
-    SourceFollowers followers = followers_of(entry, source);
-    std::erase_if(followers, [](const SourceFollower& follower) { return follower.kept > 0; });
-    ratio = closest_stop_ratio(entry, followers, source);
-    const auto [tightest, widest] = possible_stop_ratios(entry, source);
-    past.is_estimate = tightest != widest;
-  } else {
-    ratio = recorded_stop_ratio(order, past.open);
-    past.is_estimate = !ratio;
+    past.stop_ratio_min = std::max(estimate_entry(entry, followers_of(entry, source)).stop_ratio, tightest_stop);
+  } else if (net != Quantity{}) {
+    past.stop_ratio_min = recorded_stop_ratio(order, past).value_or(tightest_stop);
   }
-  past.open.stop_ratio_min = past.open.stop_ratio_max = ratio.value_or(tightest_stop);
+  past.stop_ratio_max = past.stop_ratio_min;
   return past;
 }
 

@@ -43,7 +43,7 @@ RestoreStep payments_step(const ReconciliationState& state, const TreasuryState&
   RestoreStep step{fmt::format("Record the new investors and the payments since {}, with the dates in the bank statement. {}",
                                since == Time{} ? "the backup" : local_date_text(treasury, since), unrecorded_cash_text(state)),
                    {"`tally investor add NAME AMOUNT --date DATE`", "`tally investor deposit INVESTOR AMOUNT --date DATE`",
-                    "`tally investor withdraw INVESTOR AMOUNT --date DATE`"}};
+                    "`tally investor deposit --file BANK_EXPORT`", "`tally investor withdraw INVESTOR AMOUNT --date DATE`"}};
   for (const auto& [serial, booking] : treasury.bookings.kept) {
     if (!is_flow(booking.id.kind) || booking.reversed_by || (!booking.pending && since - booking.at > listed_payments_ns))
       continue;
@@ -71,16 +71,9 @@ std::string lost_fill_line(const ReconciliationState& state, const LostFill& fil
 }
 
 RestoreStep fills_step(const ReconciliationState& state) {
-  RestoreStep step{"Assign these fills, oldest first. Each is booked with its own time, price and fee."};
+  RestoreStep step{"Run `tally drift assign`. It proposes the owners of these fills in one table, which you confirm or edit."};
   for (const LostFill& fill : state.restore->fills)
     if (fill.open) step.lines.push_back(lost_fill_line(state, fill));
-  for (const auto& [cause, owners] :
-       {std::pair("For one investor's payment:", "--investor INVESTOR"),
-        {"For a stop or an exit:", "--pro-rata"},
-        {"For an entry or a reversal of a strategy or provider:", "--source SOURCE"},
-        {"For a plan's rebalance, fees, or several payments:", "--plan PLAN"},
-        {"For any other division (a sale is negative):", "--share SUBSCRIPTION=QUANTITY --share ..."}})
-    step.lines.push_back(fmt::format("{} `tally drift resolve FILL {} --reason restore`", cause, owners));
   return step;
 }
 

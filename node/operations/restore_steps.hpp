@@ -1,4 +1,4 @@
-// The steps that complete the books of a restored account (messages/restores.hpp). No command in them names an owner.
+// The steps that complete the books of a restored account (messages/restores.hpp).
 #pragma once
 
 #include <boost/describe.hpp>

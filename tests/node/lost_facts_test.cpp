@@ -1,8 +1,9 @@
 // Tests of the fills, payouts and seals that a restored journal has lost, and of the price of an assignment.
+#include "actors/transfers/transfers.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/account/admission/fact_holders.hpp"
 #include "node/account/admission/lost_fill_shares.hpp"
-#include "node/client/lost_plan_trade.hpp"
+#include "node/client/lost_owners.hpp"
 #include "node/views/statements/closing.hpp"
 #include "tests/actors/treasury/plans/restored_account.hpp"
 
@@ -28,21 +29,21 @@ struct LostFacts : account::RestoredAccount {
     for (const char* product : {"A", "B"}) price(product, rig.market[ProductId(product)].mark.text());
     pass(20);
   }
-  PlanShares by_plan(const LostFill& fill) {
+  ProposedOwners proposal(const LostFill& fill) {
     AdmissionContext context{&rig.journal(), rig.shard()};
-    return plan_shares(fill, main, context);
+    return propose_owners(fill, {}, context);
   }
-  // Returns the distances from the rule.
-  std::string assign_by_plan() {
-    std::string distances;
+  // Returns whether any proposal was an estimate.
+  bool assign_as_proposed() {
+    bool is_estimate = false;
     for (const LostFill& fill : open_fills()) {
-      const PlanShares planned = by_plan(fill);
-      REQUIRE(planned.refusal == "");
-      assign(fill, planned.shares);
-      distances += planned.distance;
+      const ProposedOwners owners = proposal(fill);
+      REQUIRE(owners.problem + owners.doubt == "");
+      assign(fill, owners.shares);
+      is_estimate = is_estimate || owners.is_estimate;
     }
     reconcile();
-    return distances;
+    return is_estimate;
   }
   std::vector<DriftShare> of_investor(const LostFill& fill, const char* name) {
     AdmissionContext context{&rig.journal(), rig.shard()};
@@ -81,9 +82,9 @@ TEST_CASE_METHOD(LostFacts,
   const std::string expected = positions();
   restore();
   REQUIRE(record("bob", 3'000, date) == "");
-  CHECK(by_plan(open_fills().front()).refusal.starts_with("a payment is missing, because the broker has 6,000.00 EUR more"));
+  CHECK(proposal(open_fills().front()).doubt.starts_with("A payment is missing, because the broker has 6,000.00 EUR more"));
   REQUIRE(record("cy", 6'000, date) == "");
-  CHECK(assign_by_plan().starts_with("the fill's order traded 30 A, but the plan would have traded about 54"));
+  CHECK(assign_as_proposed());
   CHECK(positions() == expected);
   CHECK_FALSE(is_on_hold());
 }
@@ -98,7 +99,7 @@ TEST_CASE_METHOD(LostFacts, "A lost rebalance is not taken for the purchases of 
   const std::string expected = positions();
   restore();
   REQUIRE(record("bob", 20'000, date) == "");
-  assign_by_plan();
+  assign_as_proposed();
   CHECK(positions() == expected);
 }
 
@@ -109,23 +110,84 @@ TEST_CASE_METHOD(LostFacts, "A lost purchase goes to its depositor although the 
   next_day();
   restore();
   REQUIRE(record("cy", 4'000, today()) == "");
-  CHECK(assign_by_plan() == "");
+  CHECK_FALSE(assign_as_proposed());
   CHECK(positions() == expected);
 }
 
-TEST_CASE_METHOD(LostFacts, "A lost sale has no owner until a payout is recorded, whose date may be later") {
+TEST_CASE_METHOD(LostFacts, "A lost sale is in doubt until a payout is recorded, whose date may be later") {
   next_day();
   pay_out("cy", 7'000);
   const std::string expected = positions();
   if (GENERATE(false, true)) next_day();
   restore();
-  const PlanShares ownerless = by_plan(open_fills().front());
-  CHECK(ownerless.shares.empty());
-  CHECK(ownerless.refusal.find("the plan would have traded about 0") != std::string::npos);
+  CHECK(proposal(open_fills().front()).doubt.contains("7,000.00 EUR less"));
   REQUIRE(record("cy", -7'000, today()) == "");
-  assign_by_plan();
+  assign_as_proposed();
   CHECK(positions() == expected);
   CHECK_FALSE(is_on_hold());
+}
+
+TEST_CASE_METHOD(LostFacts, "Each of several lost payments in one week gets its own trades") {
+  const std::int64_t direction = GENERATE(1, -1);
+  std::vector<std::tuple<const char*, std::int64_t, std::string>> payments;
+  for (const auto& [name, amount] : {std::pair("bob", 2'000), {"dee", 9'000}, {"cy", 5'000}}) {
+    next_day();
+    direction > 0 ? pay_in(name, amount) : pay_out(name, amount);
+    payments.emplace_back(name, direction * amount, local_date_text(treasury(), rig.now + 2 * ns_per_day));
+  }
+  const std::string expected = positions();
+  for (int day = 0; day < 2; ++day) next_day();
+  restore();
+  for (const auto& [name, amount, date] : payments) REQUIRE(record(name, amount, date) == "");
+  assign_as_proposed();
+  CHECK(positions() == expected);
+  CHECK_FALSE(is_on_hold());
+}
+
+TEST_CASE_METHOD(LostFacts, "The lost purchases of a reinvested dividend go to the investors whose income paid for them") {
+  const char* per_share = GENERATE("0.7", "2.4", "9");
+  if (GENERATE(false, true)) charge(FactKind::management_fee, "0.01");
+  REQUIRE(run(ReinvestIncome{key(), ada, main, Reinvestment::always}) == "");
+  back_up();
+  next_day();
+  move("A", "104");
+  AccountFact dividend{FactKind::dividend, rig.now, ProductId("B")};
+  dividend.per_unit = Money::parse(per_share);
+  report(dividend);
+  *balance += Money::from_units(dividend.per_unit->units() * 360);
+  reconcile();
+  pass(60);
+  const std::string expected = positions();
+  const std::size_t trades = rig.venue.execution_count();
+  restore();
+  report(dividend);
+  REQUIRE_FALSE(open_fills().empty());
+  assign_as_proposed();
+  pass(60);
+  CHECK(positions() == expected);
+  CHECK_FALSE(is_on_hold());
+  CHECK(rig.venue.execution_count() == trades);
+}
+
+TEST_CASE_METHOD(LostFacts, "The assignments of several lost fills can wait for a second operator together") {
+  submit(SetTransferPolicy{key(), ada, {true}});
+  back_up();
+  for (const char* name : {"bob", "cy"}) pay_in(name, 1'000);
+  const std::string expected = positions();
+  restore();
+  for (const char* name : {"bob", "cy"}) REQUIRE(record(name, 1'000, today()) == "");
+  const auto approve = [&](std::uint64_t number) { return run(AdvanceTransfer{key(), OperatorId("olga"), number}); };
+  const auto approve_all = [&] {
+    for (const auto& [number, transfer] : auto(rig.state<Transfers>(rig.shard().text()).open))
+      if (transfer.awaits_approval()) REQUIRE(approve(number) == "");
+  };
+  approve_all();
+  const std::vector<LostFill> fills = open_fills();
+  REQUIRE(fills.size() == 4);
+  for (std::size_t i = 0; i < fills.size(); ++i) REQUIRE(run(assignment(fills[i], i < 2 ? "bob" : "cy")) == "");
+  CHECK(open_fills().size() == 4);
+  approve_all();
+  CHECK(positions() == expected);
 }
 
 TEST_CASE_METHOD(LostFacts, "A lost sale for fees goes to the investors who owed them") {
@@ -136,7 +198,7 @@ TEST_CASE_METHOD(LostFacts, "A lost sale for fees goes to the investors who owed
   const std::string expected = positions();
   restore();
   REQUIRE_FALSE(open_fills().empty());
-  CHECK(assign_by_plan() == "");
+  CHECK_FALSE(assign_as_proposed());
   CHECK(positions() == expected);
   CHECK_FALSE(is_on_hold());
 }
@@ -213,8 +275,6 @@ TEST_CASE_METHOD(LostFacts, "A split is allocated again with the lost fills befo
       REQUIRE(run(assignment(fill, "dee")) == "");
       REQUIRE(run(ReverseBooking{key(), ada, BookingKind::drift, rig.last<LostFillAssigned>().drift, "typo"}) == "");
     }
-    AdmissionContext context{&rig.journal(), rig.shard()};
-    CHECK(precedes_split(fill, context) == (fill.product == product));
     const BatchId batch = rig.venue.orders().at(fill.order).command.batch;
     const SplitRow& row = std::ranges::find(splits, batch, &FillSplit::batch)->rows.front();
     assign(fill, {{row.intent.subscription, fill.quantity, {}}});

@@ -1,5 +1,5 @@
 // Tests of a lost entry whose source's subscriptions also changed after the backup.
-#include "node/client/lost_plan_trade.hpp"
+#include "node/client/lost_owners.hpp"
 #include "tests/actors/treasury/plans/restored_account.hpp"
 
 using namespace tally;
@@ -38,13 +38,13 @@ struct LostRoundTrip : account::RestoredAccount {
     REQUIRE(run(following("later", investor)) == "");
   }
 
-  std::string division() {
+  std::string division(const OwnerChoice& choice = {}) {
     AdmissionContext context{&rig.journal(), rig.shard()};
-    const PlanShares planned = signal_shares(open_fills().front(), source, context);
-    std::string text = planned.refusal;
-    for (const DriftShare& share : planned.shares)
+    const ProposedOwners owners = propose_owners(open_fills().front(), choice, context);
+    std::string text = owners.problem;
+    for (const DriftShare& share : owners.shares)
       text.append(share.subscription.text()).append("=").append(share.quantity->text()).append(" ");
-    return text + (planned.is_estimate ? "estimated" : "exact");
+    return text;
   }
 };
 
@@ -52,19 +52,18 @@ struct LostRoundTrip : account::RestoredAccount {
 
 TEST_CASE_METHOD(LostRoundTrip, "A subscription that a later deposit has funded gets no share of an earlier lost entry") {
   restore();
-  CHECK(division() == "C=40 exact");
+  CHECK(division() == "C=40 ");
   join(InvestorId(GENERATE("eve", "bob")));
-  CHECK(division() == "C=40 estimated");
-  AdmissionContext context{&rig.journal(), rig.shard()};
-  CHECK(sole_owner_refusal(open_fills().front(), ann, context) == "");
+  CHECK(division() == "C=40 ");
+  CHECK(division({.investor = ann}) == "C=40 ");
 }
 
-TEST_CASE_METHOD(LostRoundTrip, "The shares of a lost entry are an estimate if a subscription may have begun after it") {
+TEST_CASE_METHOD(LostRoundTrip, "A subscription that may have begun after a lost entry gets its share of it") {
   restore();
   AddSubscription added = following("later", ann);
   added.capital = Money::whole(2'000);
   REQUIRE(run(added) == "");
-  CHECK(division() == "C=32 later=8 estimated");
+  CHECK(division() == "C=32 later=8 ");
 }
 
 TEST_CASE_METHOD(LostRoundTrip, "A subscription that was paused after the restore can still own an earlier lost entry") {
@@ -72,6 +71,5 @@ TEST_CASE_METHOD(LostRoundTrip, "A subscription that was paused after the restor
   SubscriptionTerms paused = following("C", ann).terms;
   paused.active = false;
   REQUIRE(run(ChangeSubscription{key(), SubscriptionId("C"), ann, paused}) == "");
-  AdmissionContext context{&rig.journal(), rig.shard()};
-  CHECK(sole_owner_refusal(open_fills().front(), ann, context) == "");
+  CHECK(division({.investor = ann}) == "C=40 ");
 }

@@ -3,12 +3,13 @@
 
 #include "actors/reconciliation/restore.hpp"
 #include "app/commands/parser/name_and_value.hpp"
+#include "app/commands/accounting/lost_fill_command.hpp"
 #include "app/commands/accounting/statement_reconciliation.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
 #include "node/account/admission/lost_fill_shares.hpp"
 #include "node/core/remedies.hpp"
-#include "node/client/lost_plan_trade.hpp"
+#include "node/client/lost_owners.hpp"
 #include "node/client/reconciliation_result.hpp"
 #include "node/client/state_after.hpp"
 #include "node/operations/restore_steps.hpp"
@@ -34,16 +35,6 @@ Drifts drifts_of(const Journal& journal, Symbol account, bool all) {
   ShardReading reading(journal, account);
   drifts.steps = restore_steps(reading, account);
   return drifts;
-}
-
-void print_restore_steps(const CommandLine& line, const std::vector<RestoreStep>& steps) {
-  if (steps.empty() || line.json) return;
-  std::string text = "\nAfter a restore or a second copy, the account invests and pays nothing until it agrees with the broker.\n";
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    text += '\n' + std::to_string(i + 1) + ". " + steps[i].text + '\n';
-    for (const std::string& detail : steps[i].lines) text += "     " + detail + '\n';
-  }
-  std::cout << with_options(std::move(text), {std::string(line.where.data.value_or(""))});
 }
 
 void print_drifts(const CommandLine& line, const Drifts& drifts) {
@@ -100,7 +91,7 @@ struct DriftAsked {
   std::uint64_t drift = 0;
   std::string reason, subscription, investor, price, among, plan, source, key;
   std::vector<std::string> shares;
-  bool pro_rata = false, short_sale = false;
+  bool pro_rata = false, short_sale = false, allow_difference = false;
 };
 
 // Quantities or amounts, as the drift is.
@@ -124,51 +115,35 @@ std::string divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveD
   AdmissionContext context{&*journal, node.account()};
   const ReconciliationState& state = context.reading().state<Reconciliation>(node.account());
   const LostFill* fill = reconciling::lost_fill(state, asked.drift);
-  if (!asked.plan.empty() && (!fill || asked.pro_rata || !asked.shares.empty()))
-    throw CommandFailed(exit_usage, "--plan needs the number of a fill that `tally drift list` shows after a restore, and no "
-                                    "other owner.");
-  if (!asked.source.empty() && (!fill || !asked.plan.empty() || !asked.shares.empty()))
-    throw CommandFailed(exit_usage, "--source needs the number of a fill that `tally drift list` shows after a restore, and no "
-                                    "other owner.");
+  const OwnerChoice choice{asked.drift, command.investor, parsed_if<PlanId>(asked.plan, "--plan"),
+                           parsed_if<SignalSourceId>(asked.source, "--source")};
+  const bool has_owner = command.subscription || !command.shares.empty();
+  if ((choice.plan || choice.source) && (!fill || has_owner || choice.investor || (choice.plan && (choice.source || asked.pro_rata))))
+    throw CommandFailed(exit_usage, "--plan and --source need the number of a fill that `tally drift list` shows after a restore, "
+                                    "and no other owner.");
   if (!fill || fill != reconciling::oldest_open_fill(state, fill->product)) return "";  // the account denies it, or it is a retry
-  const SignalSourceId source = parsed_if<SignalSourceId>(asked.source, "--source").value_or(SignalSourceId{});
-  if (asked.pro_rata) command.shares = pro_rata_shares(*fill, source, context);
-  if (asked.pro_rata && command.shares.empty())
-    throw CommandFailed(exit_usage, "--pro-rata: the fill must reduce the positions of one signal source. If several hold the "
-                                    "product, name it with --source. For an entry, use --source without --pro-rata.");
-  PlanShares planned;
-  if (!asked.plan.empty() || (!asked.source.empty() && !asked.pro_rata)) {
-    const std::string option = asked.plan.empty() ? "--source: " : "--plan: ";
-    if (const LostFill* oldest = reconciling::oldest_open_fill(state); oldest->at < fill->at)
-      throw CommandFailed(exit_usage, option + "assign fill " + std::to_string(oldest->number) +
+  ProposedOwners owners;
+  if (asked.pro_rata) {
+    command.shares = pro_rata_shares(*fill, choice.source.value_or(SignalSourceId{}), context);
+    if (command.shares.empty())
+      throw CommandFailed(exit_usage, "--pro-rata: the fill must reduce the positions of one signal source. If several hold the "
+                                      "product, name it with --source. For an entry, use --source without --pro-rata.");
+  } else if (choice.plan || choice.source || (choice.investor && !has_owner && !asked.short_sale)) {
+    if (const LostFill* oldest = reconciling::oldest_open_fill(state); !choice.investor && oldest->at < fill->at)
+      throw CommandFailed(exit_usage, "assign fill " + std::to_string(oldest->number) +
                                           " first, because the shares depend on all earlier trades.");
-    planned = asked.plan.empty() ? signal_shares(*fill, source, context)
-                                 : plan_shares(*fill, parsed<PlanId>(asked.plan, "--plan"), context);
-    if (!planned.refusal.empty()) throw CommandFailed(exit_usage, option + planned.refusal);
-    if (planned.shares.empty() && asked.plan.empty())
-      throw CommandFailed(exit_usage, option + "the fill is no entry or exit of the followers of a source named " + asked.source +
-                                          ". Check `tally subscription list`, or choose another option from `tally drift list`.");
-    if (planned.shares.empty())
-      throw CommandFailed(exit_usage, option + "the fill fits no single part of a plan named " + asked.plan +
-                                          ". Check `tally plan list`, or name the owners with --share.");
-    command.shares = planned.shares;
-  }
-  if (precedes_split(*fill, context))
-    std::cerr << "warning: a split followed this fill. Its tax lots are not converted, so check its owners' realized gains.\n";
-  const std::optional<InvestorId> owner = command.investor;
-  if (owner && !command.subscription && command.shares.empty() && !asked.short_sale) {
-    command.shares = investor_shares(*fill, *owner, context);
-    if (!command.shares.empty()) command.investor.reset();
+    owners = propose_owners(*fill, choice, context);
+    if (!owners.problem.empty()) throw CommandFailed(exit_usage, owners.problem);
+    if (!asked.allow_difference) settle_missing_payment(owners.doubt);
+    command.shares = owners.shares;
+    command.investor.reset();
   }
   if (const std::string error = oversold_share_error(*fill, command, context); !error.empty() && !asked.short_sale)
     throw CommandFailed(exit_usage, error + ". Check the owners, also of the earlier fills. If it was a short sale, add --short.");
-  if (owner && !command.investor && command.shares.size() > 1)
-    return std::string(owner->text()) + " held only " + abs(*command.shares.front().quantity).text() +
+  if (owners.basis == OwnerBasis::edited && owners.shares.size() > 1)
+    return std::string(choice.investor->text()) + " held only " + abs(*command.shares.front().quantity).text() +
            ", so others have supplied the rest, from their fractions of a lot or their estimated purchases";
-  if (const std::string refusal = owner ? sole_owner_refusal(*fill, *owner, context) : ""; !refusal.empty())
-    throw CommandFailed(exit_usage, "--investor: " + refusal);
-  if (!planned.distance.empty()) return planned.distance + ". Its shares are an estimate, in proportion to those trades";
-  return planned.is_estimate ? "these shares are an estimate, because the lost decision could not be reproduced" : "";
+  return owners.is_estimate ? "these shares are an estimate, because their owners would have traded another size" : "";
 }
 
 void resolve(const CommandLine& line, const DriftAsked& asked) {
@@ -259,9 +234,10 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
       .one_of({"all", "net-side"});
   one.add_option("--share", asked->shares,
                  "SUBSCRIPTION=SIZE, of either sign. Repeat it for each subscription. The sizes must add up to the break.");
-  one.add_option("--plan", asked->plan, "Divide a lost fill among this plan's investors, as a rebalance or their deposits do");
+  one.add_option("--plan", asked->plan, "Divide a lost fill among this plan's investors, by their payments or else by equity");
   one.add_option("--source", asked->source,
-                 "Divide a lost fill among this signal source's followers, as an entry does, or by position with --pro-rata");
+                 "Divide a lost fill among this signal source's followers, by position with --pro-rata");
+  add_allow_difference(one, asked->allow_difference);
   one.add_flag("--short", asked->short_sale, "Confirm that a lost fill opened a short position");
   one.add_option("--price", asked->price,
                  "Price at which to book the quantity. For cash in another currency, the exchange rate to the account's "
@@ -269,6 +245,7 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
   add_key(one, line, asked->key);
   one.callback([asked, &line] { resolve(line, *asked); });
 
+  add_lost_fill_command(group, line);
   add_price_commands(app, line);
 }
 

@@ -1,4 +1,4 @@
-// Endpoints for new investors, opening balances, tables of deposits and closing an investor.
+// Endpoints for new investors, opening balances, tables of deposits and of lost fills, and closing an investor.
 #include "files/lots/opening_file.hpp"
 #include "app/gateway/api/action.hpp"
 #include "app/gateway/api/command_response.hpp"
@@ -11,6 +11,7 @@
 #include "node/client/account_trial.hpp"
 #include "node/client/deposit_table.hpp"
 #include "node/client/investor_closing.hpp"
+#include "node/client/lost_fill_table.hpp"
 #include "node/client/opening_preview.hpp"
 #include "node/client/investor_ids.hpp"
 
@@ -42,6 +43,16 @@ struct DepositsToBook {
 };
 BOOST_DESCRIBE_STRUCT(DepositsToBook, (), (csv, dry_run, another, keep_cash, day_first, base64, answers, payers))
 
+struct OwnerChoices {
+  std::optional<std::vector<OwnerChoice>> choices;
+};
+BOOST_DESCRIBE_STRUCT(OwnerChoices, (), (choices))
+
+struct ConfirmedOwners {
+  std::vector<FillOwners> fills;
+};
+BOOST_DESCRIBE_STRUCT(ConfirmedOwners, (), (fills))
+
 struct InvestorToClose {
   std::string investor;
 };
@@ -66,6 +77,19 @@ HttpAnswer deposit_table_response(RequestContext& context) {
   if (body.dry_run != true)
     book_deposit_table(*access_running_node(context.data, account), command, payers, "console:" + context.who.name, table);
   return json_response(table);
+}
+
+HttpAnswer lost_fills_preview(RequestContext& context) {
+  const auto body = parse_body<OwnerChoices>(context);
+  const auto preview_lock = acquire_preview_lock();
+  AccountDryRun trial({context.data.path, {}, std::string(account_from_path(context).text())});
+  return json_response(propose_lost_fills(trial, body.choices.value_or(std::vector<OwnerChoice>{})));
+}
+
+HttpAnswer lost_fills_response(RequestContext& context) {
+  const auto body = parse_body<ConfirmedOwners>(context);
+  const auto node = access_running_node(context.data, std::string(account_from_path(context).text()));
+  return json_response(assign_lost_fills(*node, body.fills, OperatorId(context.who.name), "console:" + context.who.name));
 }
 
 OpeningFile uploaded_opening_file(const RequestContext& context, const OpeningTable& table) {
@@ -117,15 +141,30 @@ HttpAnswer investor_closing_response(RequestContext& context) {
 std::vector<Action> lifecycle_actions() {
   using api::type_of;
   return {
-      {"POST", "/v1/accounts/{account}/investors", "Add an investor with a first deposit and a plan. An existing name is refused",
-       Access::operators, type_of<NewInvestor>(), type_of<CommandTold>(), add_new_investor, {as_typed_parameter()}},
+      {"POST",
+       "/v1/accounts/{account}/investors",
+       "Add an investor with a first deposit and a plan. An existing name is refused",
+       Access::operators,
+       type_of<NewInvestor>(),
+       type_of<CommandTold>(),
+       add_new_investor,
+       {as_typed_parameter()}},
       {"POST", "/v1/accounts/{account}/investors/preview", "Show a new investor's id and expected trades", Access::operators,
        type_of<NewInvestor>(), type_of<InvestorPreview>(), preview_new_investor},
-      {"POST", "/v1/accounts/{account}/opening-balances",
-       "Compare opening balances with the broker, and book all or none of them", Access::operators, type_of<OpeningTable>(),
-       type_of<OpeningPreview>(), opening_balances_response, {as_typed_parameter()}},
+      {"POST",
+       "/v1/accounts/{account}/opening-balances",
+       "Compare opening balances with the broker, and book all or none of them",
+       Access::operators,
+       type_of<OpeningTable>(),
+       type_of<OpeningPreview>(),
+       opening_balances_response,
+       {as_typed_parameter()}},
       {"POST", "/v1/accounts/{account}/deposit-tables", "Preview a table of deposits, or book all its new rows or none",
        Access::operators, type_of<DepositsToBook>(), type_of<DepositTable>(), deposit_table_response},
+      {"POST", "/v1/accounts/{account}/lost-fills/preview", "Propose the owners of the fills that a restored backup lacks",
+       Access::operators, type_of<OwnerChoices>(), type_of<LostFillTable>(), lost_fills_preview},
+      {"POST", "/v1/accounts/{account}/lost-fills", "Assign lost fills, oldest first. Those that have owners are skipped",
+       Access::operators, type_of<ConfirmedOwners>(), type_of<LostFillsAssigned>(), lost_fills_response},
       {"POST", "/v1/accounts/{account}/close-investor",
        "Close an investor. Repeat it with the same Idempotency-Key until `closed` is true", Access::operators,
        type_of<InvestorToClose>(), type_of<InvestorClosingResult>(), investor_closing_response},

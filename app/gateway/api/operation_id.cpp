@@ -47,6 +47,8 @@ const std::map<std::string, const char*>& chosen_operation_ids() {
       {"POST ~/flatten", "flattenPositions"},
       {"POST ~/investors", "addInvestor"},
       {"POST ~/investors/preview", "previewInvestor"},
+      {"POST ~/lost-fills", "assignLostFills"},
+      {"POST ~/lost-fills/preview", "previewLostFills"},
       {"POST ~/models/{model}", "switchModel"},
       {"POST ~/notifier", "setUpNotifier"},
       {"POST ~/notifier/test", "testNotifier"},

@@ -4,6 +4,7 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <charconv>
 #include <string>
 
 #include "messages/shape.hpp"
@@ -22,9 +23,17 @@ T value_of(const boost::json::value& value, const std::string& path) {
   } else if constexpr (std::same_as<T, std::string>) {
     if (!value.is_string()) throw BadRequest(path + ": expected a string");
     return std::string(value.get_string());
-  } else if constexpr (std::same_as<T, InvestorId>) {
-    return InvestorId(value_of<std::string>(value, path));
+  } else if constexpr (Name<T> || AnyToken<T>) {
+    return T(value_of<std::string>(value, path));
+  } else if constexpr (AnyDecimal<T>) {
+    return T::parse(value_of<std::string>(value, path));
   } else if constexpr (Number<T>) {
+    if (const auto* digits = value.if_string(); digits && sizeof(T) == 8) {  // as responses have it
+      T number{};
+      if (const auto read = std::from_chars(digits->begin(), digits->end(), number);
+          read.ec == std::errc{} && read.ptr == digits->end())
+        return number;
+    }
     if (!value.is_int64() || value.get_int64() < 0 || value.get_int64() > INT32_MAX)
       throw BadRequest(path + ": expected an integer from 0 to 2147483647");
     return static_cast<T>(value.get_int64());

@@ -4,7 +4,6 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
-#include "actors/treasury/facts/fact_booking.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/stop_order_id.hpp"
 #include "node/account/admission/position_history.hpp"
@@ -95,14 +94,6 @@ std::vector<DriftShare> pro_rata_shares(const LostFill& fill, SignalSourceId sou
   const Quantity lot = treasury.markets.contains(fill.product) ? treasury.markets.at(fill.product).terms.lot : Quantity{};
   if (lot == Quantity{}) return {};
   return pro_rata({DriftKind::position, fill.product, fill.quantity, fill.at}, std::move(holders), lot);
-}
-
-bool precedes_split(const LostFill& fill, AdmissionContext& context) {
-  return std::ranges::any_of(context.reading().state<Treasury>(context.account).facts.records, [&](const auto& numbered) {
-    const AccountFact& fact = numbered.second.fact;
-    return is_booked(numbered.second) && fact.kind == FactKind::split && fact.product == fill.product &&
-           fill.at < fact.effective_at;
-  });
 }
 
 std::string oversold_share_error(const LostFill& fill, const ResolveDrift& command, AdmissionContext& context) {

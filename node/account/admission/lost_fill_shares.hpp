@@ -16,8 +16,6 @@ std::vector<DriftShare> pro_rata_shares(const LostFill& fill, SignalSourceId sou
 // a fraction of a lot, or lots that the estimate of a lost purchase has given them. Empty if several subscriptions may own it.
 std::vector<DriftShare> investor_shares(const LostFill& fill, InvestorId investor, AdmissionContext& context);
 
-bool precedes_split(const LostFill& fill, AdmissionContext& context);
-
 // Returns the reason if a share sells more than its subscription held, although its source is not short.
 std::string oversold_share_error(const LostFill& fill, const ResolveDrift& command, AdmissionContext& context);
 

@@ -1,11 +1,12 @@
-// Random weeks that a restored backup loses. The week itself is the oracle: the operator copies its payments and its allocations.
+// Random weeks that a restored backup loses. The week itself is the oracle: the operator copies its payments, and either copies
+// its allocations or confirms the proposed ones.
 #include <numeric>
 #include <random>
 
 #include "actors/investor/invariants.hpp"
 #include "actors/subscription/invariants.hpp"
 #include "node/account/admission/lost_fill_shares.hpp"
-#include "node/client/lost_plan_trade.hpp"
+#include "node/client/lost_owners.hpp"
 #include "tests/actors/treasury/plans/restored_account.hpp"
 #include "tests/persistence/simulation/seeds.hpp"
 
@@ -24,8 +25,9 @@ class LostWeek : public account::RestoredAccount {
     for (int day = 0; day < 6; ++day) play_day();
   }
 
-  void check_recovery() {
+  void check_recovery(bool as_proposed) {
     const auto expected = positions_and_cash();
+    const InvestorAmounts lost_equities = equities();
     const std::vector<FillSplit> splits = rig.all<FillSplit>();
     const std::size_t trades = rig.venue.execution_count();
     restore();
@@ -36,13 +38,22 @@ class LostWeek : public account::RestoredAccount {
       const BatchId batch = rig.venue.orders().at(fill.order).command.batch;
       for (const SplitRow& row : std::ranges::find(splits, batch, &FillSplit::batch)->rows)
         command.shares.push_back({row.intent.subscription, row.quantity, {}});
+      if (AdmissionContext context{&rig.journal(), rig.shard()}; as_proposed) {
+        const ProposedOwners owners = propose_owners(fill, {}, context);
+        REQUIRE(owners.problem + owners.doubt == "");
+        command.shares = owners.shares;
+      }
       REQUIRE(run(command) == "");
     }
     reconcile();
     pass(60);
     CHECK_FALSE(is_on_hold());
     CHECK(rig.venue.execution_count() == trades);
-    CHECK(positions_and_cash() == expected);
+    CHECK((as_proposed || positions_and_cash() == expected));
+    for (const auto& [investor, equity] : equities()) {
+      CAPTURE(investor.text(), equity.text(), lost_equities.at(investor).text());
+      CHECK(abs(equity - lost_equities.at(investor)) <= Money::whole(20));  // two shares over the whole range of prices
+    }
     check_capital();
     check_settled();
   }
@@ -59,6 +70,16 @@ class LostWeek : public account::RestoredAccount {
     const std::int64_t amount = action == 1 || !knows(InvestorId(name)) ? 8'000 + draw(9'000) : -300 - draw(1'000);
     amount > 0 ? pay_in(name, amount) : pay_out(name, -amount);
     payments_.emplace_back(name, amount, today());
+  }
+
+  InvestorAmounts equities() {
+    InvestorAmounts amounts;
+    for (const auto& [investor, index] : treasury().account_index) {
+      amounts[investor] = treasury().accounts[index].cash;
+      for (const auto& [product, position] : treasury().accounts[index].positions)
+        amounts[investor] += notional(rig.market[product].mark, position, 1);
+    }
+    return amounts;
   }
 
   std::vector<std::string> positions_and_cash() {
@@ -142,13 +163,17 @@ class LostPlanTrades : public account::RestoredAccount {
     return shares;
   }
 
+  ProposedOwners proposal(const LostFill& fill, const OwnerChoice& choice = {}) {
+    AdmissionContext context{&rig.journal(), rig.shard()};
+    return propose_owners(fill, choice, context);
+  }
+
   // Returns whether any division was an estimate.
-  bool assign(bool by_source = false) {
+  bool assign(const OwnerChoice& choice = {}) {
     bool is_estimate = false;
     for (const LostFill& fill : open_fills()) {
-      AdmissionContext context{&rig.journal(), rig.shard()};
-      const PlanShares planned = by_source ? signal_shares(fill, source, context) : plan_shares(fill, main, context);
-      REQUIRE(planned.refusal == "");
+      const ProposedOwners planned = proposal(fill, choice);
+      REQUIRE(planned.problem + planned.doubt == "");
       ResolveDrift command{key(), ada, fill.number, "restore", {}, {}};
       command.shares = planned.shares;
       REQUIRE(run(command) == "");
@@ -170,7 +195,10 @@ TEST_CASE("Lost weeks: after a restore, each investor ends with the same positio
       simulation::number_from("TALLY_SEED", 0) != 0 ? 1 : simulation::number_from("TALLY_SIMULATION_SEEDS", 8);
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
     INFO("Repeat with TALLY_SEED=" << seed);
-    LostWeek(seed).check_recovery();
+    for (const bool as_proposed : {false, true}) {
+      CAPTURE(as_proposed);
+      LostWeek(seed).check_recovery(as_proposed);
+    }
   }
 }
 
@@ -216,9 +244,9 @@ TEST_CASE("A plan's lost orders get their original shares from the plan alone") 
 }
 
 TEST_CASE("A source's lost orders get their original shares, inside and outside the plan") {
-  const bool by_source = GENERATE(true, false);
+  const std::string option = GENERATE("none", "source", "plan");
   const std::string trade = GENERATE("entry", "partial fills", "exit", "reversal");
-  CAPTURE(by_source, trade);
+  CAPTURE(option, trade);
   LostPlanTrades club(2);
   club.back_up_with_outsider();
   if (trade == "partial fills") club.unfilled = {"A"};
@@ -238,10 +266,11 @@ TEST_CASE("A source's lost orders get their original shares, inside and outside 
   const auto expected = club.positions();
   club.restore();
   club.signal("A", direction, "0.1");
-  AdmissionContext context{&club.rig.journal(), club.rig.shard()};
-  for (const InvestorId investor : {club.ann, club.bob})
-    CHECK(sole_owner_refusal(club.open_fills().front(), investor, context).find("Use --source source") != std::string::npos);
-  CHECK_FALSE(club.assign(by_source));
+  if (direction == 1)
+    CHECK(club.proposal(club.open_fills().front(), {.investor = club.bob}).problem.contains("had the cash for only"));
+  CHECK_FALSE(club.assign(option == "source" ? OwnerChoice{.source = club.source}
+                          : option == "plan" ? OwnerChoice{.plan = club.main}
+                                             : OwnerChoice{}));
   CHECK(club.positions() == expected);
 }
 
@@ -261,7 +290,7 @@ TEST_CASE("Neither a reversal nor an exit in two fills is taken for a lost rebal
   const auto expected = club.positions();
   club.restore();
   club.signal("A", 1, "0.1");
-  club.assign(true);
+  club.assign();
   CHECK(club.positions() == expected);
 }
 
@@ -283,7 +312,7 @@ TEST_CASE("An exit that needed a second order is not taken for a lost rebalance"
   club.restore();
   club.signal("A", 1, "0.1");
   REQUIRE(club.run(club.assignment(club.open_fills().front(), "bob")) == "");
-  club.assign(true);
+  club.assign();
   CHECK(club.positions() == expected);
 }
 
@@ -322,9 +351,8 @@ TEST_CASE("A plan's lost orders get their original shares, whatever the source h
   REQUIRE(fills.size() >= 4);
   for (const LostFill& fill : fills) {
     CAPTURE(fill.product.text(), fill.quantity.text());
-    AdmissionContext context{&club.rig.journal(), club.rig.shard()};
-    const PlanShares planned = plan_shares(fill, club.main, context);
-    REQUIRE(planned.refusal == "");
+    const ProposedOwners planned = club.proposal(fill);
+    REQUIRE(planned.problem + planned.doubt == "");
     std::map<SubscriptionId, Quantity> errors = original.at(fill.order);
     for (const DriftShare& share : planned.shares) errors[share.subscription] -= *share.quantity;
     for (const auto& [name, error] : errors) {
@@ -337,7 +365,7 @@ TEST_CASE("A plan's lost orders get their original shares, whatever the source h
   }
 }
 
-TEST_CASE("A lost purchase for a source that is flat now is still refused while a payment is missing") {
+TEST_CASE("A lost purchase for a source that is flat now is still in doubt while a payment is missing") {
   const bool is_entry_lost = GENERATE(false, true);
   LostPlanTrades club(2);
   club.size_by_risk();
@@ -352,14 +380,13 @@ TEST_CASE("A lost purchase for a source that is flat now is still refused while 
   std::string refusal;
   for (const LostFill& fill : club.open_fills()) {
     if (fill.product != ProductId("A")) continue;
-    AdmissionContext context{&club.rig.journal(), club.rig.shard()};
-    const PlanShares planned = plan_shares(fill, club.main, context);
-    refusal = planned.refusal;
+    const ProposedOwners planned = club.proposal(fill);
+    refusal = planned.doubt;
     ResolveDrift command{club.key(), club.ada, fill.number, "restore", {}, {}};
     command.shares = planned.shares;
     if (refusal.empty()) REQUIRE(club.run(command) == "");
   }
-  CHECK(refusal.find("the plan would have traded about") != std::string::npos);
+  CHECK(refusal.contains("40,000.00 EUR more"));
 }
 
 TEST_CASE("The other options also find the owners after the source has left its direction during the hold") {
@@ -384,17 +411,17 @@ TEST_CASE("The other options also find the owners after the source has left its 
   const LostFill fill = *std::ranges::find(fills, ProductId("A"), &LostFill::product);
   AdmissionContext context{&club.rig.journal(), club.rig.shard()};
   if (option == "investor") {
-    CHECK(sole_owner_refusal(fill, InvestorId("eve"), context) == "");
+    CHECK(club.proposal(fill, {.investor = InvestorId("eve")}).problem == "");
     return;
   }
   std::map<SubscriptionId, Quantity> shares;
   for (const DriftShare& share :
-       option == "source" ? signal_shares(fill, club.source, context).shares : pro_rata_shares(fill, {}, context))
+       option == "source" ? club.proposal(fill, {.source = club.source}).shares : pro_rata_shares(fill, {}, context))
     shares[share.subscription] = *share.quantity;
   CHECK(shares == original.at(fill.order));
 }
 
-TEST_CASE("A lost entry is refused while one of its owners is missing") {
+TEST_CASE("A lost entry is in doubt while one of its owners is missing") {
   LostPlanTrades club(2);
   club.back_up_with_outsider();
   const std::string date = club.today();
@@ -404,19 +431,12 @@ TEST_CASE("A lost entry is refused while one of its owners is missing") {
   club.signal("A", 1, "0.1");
   const auto fills = club.open_fills();
   const LostFill fill = *std::ranges::find(fills, ProductId("A"), &LostFill::product);
-  {
-    AdmissionContext context{&club.rig.journal(), club.rig.shard()};
-    for (const PlanShares& planned : {plan_shares(fill, club.main, context), signal_shares(fill, club.source, context)}) {
-      CHECK(planned.shares.empty());
-      CHECK(planned.refusal.find("the followers of source would have traded about") != std::string::npos);
-    }
-  }
+  CHECK(club.proposal(fill).doubt.contains("40,000.00 EUR more"));
   REQUIRE(club.record("eve", 40'000, date) == "");
-  AdmissionContext context{&club.rig.journal(), club.rig.shard()};
-  CHECK(signal_shares(fill, club.source, context).shares.size() == 5);
+  CHECK(club.proposal(fill).shares.size() == 5);
 }
 
-TEST_CASE("A division by the plan is refused while a payout is missing, however small its sale") {
+TEST_CASE("A lost sale is in doubt while a payout is missing, however small its sale") {
   const std::int64_t amount = GENERATE(300, 7'000);
   LostPlanTrades club(2);
   club.rebalance();
@@ -424,11 +444,7 @@ TEST_CASE("A division by the plan is refused while a payout is missing, however 
   club.wait_seconds(86'400);
   club.pay_out("dee", amount);  // which the operator does not record
   club.restore();
-  AdmissionContext context{&club.rig.journal(), club.rig.shard()};
   const LostFill fill = club.open_fills().front();
-  CHECK(plan_shares(fill, PlanId("other"), context).shares.empty());
-  CHECK(signal_shares(fill, club.source, context).shares.empty());
-  const PlanShares planned = plan_shares(fill, club.main, context);
-  CHECK(planned.shares.empty());
-  CHECK(planned.refusal.find("the plan would have traded about") != std::string::npos);
+  CHECK(club.proposal(fill, {.plan = PlanId("other")}).problem.contains("a plan named other"));
+  CHECK(club.proposal(fill).doubt.contains("EUR less"));
 }

@@ -270,12 +270,12 @@ class AlpacaStops(StopTest):
         return re.findall(r"Fill (\d+):", self.run_tally("drift", "list", "--data", "data").stdout)
 
     def test_a_lost_entry_whose_stop_ends_during_the_hold_raises_an_alert_until_it_is_protected(self):
-        entry, _, stop = self.lose_an_entry()
+        _, _, stop = self.lose_an_entry()
         self.mock("expire", client_id=stop["client_id"])
         self.listed_fills()
         self.await_alert("STOP_NOT_RESTING")
         self.send("long")
-        self.do(f"drift resolve {entry} --source s --reason restore")
+        self.do("drift assign --yes")
         self.await_stop(stop)
         self.await_alert("STOP_RESTORED")
 

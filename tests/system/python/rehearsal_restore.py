@@ -1,6 +1,6 @@
 """A week that a restored backup loses, on the whole stack: a newcomer, a payout, a rebalance and a filled stop.
 
-The operator knows the bank statement and the day of the rebalance, and follows the printed steps. Every investor must then have
+The operator knows the bank statement, and follows the printed steps. Every investor must then have
 the statement that the lost node had, which is first checked against the broker's records.
 """
 
@@ -160,29 +160,26 @@ class LostWeek:
             command = next(command for command in commands if words in command)
             return " ".join(str(values.get(word, word)) for word in command.split())
 
+        require("A payment is missing" in self.type("drift assign --yes", 2), True, "the refusal before the payments")
         for date, (command, investor, amount) in self.bank_statement.items():
             self.type(printed(f"investor {command}", NAME=investor, INVESTOR=investor, AMOUNT=amount, DATE=date))
         fills = re.findall(r"Fill (\d+): (\S+) (.*)", steps)
-        # The last fill of a day, and the first of the next day, which is in another product.
-        earlier, later = next((one[0], other[0]) for one, other in zip(fills, fills[1:])
-                              if one[1] != other[1] and any((name in one[2]) != (name in other[2]) for name in PRICES))
-        for number, date, trade in fills:
-            if number == earlier:
-                refusal = self.type(printed("--plan", FILL=later, PLAN="main"), 2)
-                require(f"assign fill {earlier} first" in refusal, True, "a plan's fill before an earlier one")
-            if "stop" in trade:
-                require("held only" in self.type(printed("--investor", FILL=number, INVESTOR="bob"), 2), True, "a wrong owner")
-                require("no single" in self.type(printed("--plan", FILL=number, PLAN="mian"), 2), True, "a wrong plan")
-                require("no entry" in self.type(printed("--source", FILL=number, SOURCE="dsek"), 2), True, "a wrong source")
-                self.type(printed("--pro-rata", FILL=number))
-            elif date in self.bank_statement:
-                if "bought" in trade:
-                    require("must reduce" in self.type(printed("--pro-rata", FILL=number), 2), True, "a purchase pro rata")
-                    refusal = self.type(printed("--investor", FILL=number, INVESTOR="cy"), 2)
-                    require("cy would have traded" in refusal, True, "another investor's purchase")
-                self.type(printed("--investor", FILL=number, INVESTOR=self.bank_statement[date][1]))
-            else:
-                require("estimate" in self.type(printed("--plan", FILL=number, PLAN="main")), False, "an estimated rebalance")
+        later = next(number for number, date, trade in fills if date != fills[0][1] and trade.split()[4] != fills[0][2].split()[4])
+        first = fills[0][0]
+        stop = next(number for number, _, trade in fills if "stop" in trade)
+        assign = printed("drift assign")
+        for line, exit_code, words in [(f"drift resolve {later} --plan main --reason restore", 2, f"assign fill {first} first"),
+                                       (f"drift resolve {first} --plan mian --reason restore", 2, "a plan named mian"),
+                                       (f"drift resolve {first} --pro-rata --reason restore", 2, "must reduce"),
+                                       (assign, 2, "Pass --yes"),
+                                       (f"{assign} --yes --owner {first}=dsek", 2, "named dsek"),
+                                       (f"{assign} --yes --owner {first}=cy", 3, "cy had the cash for only"),
+                                       (f"{assign} --yes --owner {stop}=bob", 3, "held only"),
+                                       (f"{assign} --yes --owner {first}=bob --owner {later}=later", 0, "unassigned"),
+                                       (f"{assign} --yes --owner {first}=bob", 0, "Assigned"),
+                                       (f"{assign} --yes", 0, "No fill lacks an owner")]:
+            output = self.type(line, exit_code)
+            require(words in output, True, f"'{words}' in the output of `tally {line}` ({output})")
         self.type(printed("reconcile"))
         self.broker.advance_to(self.broker.clock.now() + 30 * SECOND)  # a stop that the lost node cancelled rests after a pause
         self.await_rest()

@@ -12,6 +12,7 @@ import { When } from '../parts/when';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 import { AssignDrift, drift_text } from './assign_drift';
+import { RestoreSteps } from './lost_fills';
 
 const reconcile = (key: string): Promise<ReconciliationReport> => post_to_account('/reconciliations', {}, key);
 
@@ -70,6 +71,7 @@ export function Reconciliation(): JSX.Element {
       </div>
       {compare.problem && <ErrorNotice problem={compare.problem} />}
       <div role="status">{compare.answer && <NoticeBody of={compare.answer.notice} />}</div>
+      {is_operator(me) && !at && <RestoreSteps />}
       {open.length > 0 && <Drifts open={open} />}
     </section>
   );
