@@ -250,6 +250,7 @@ using AccountTopology = Topology<
         // signals and intents
         decides<SendSignal, Signal, keys::of_product>,
         decides<SignalReceived, Subscription, keys::to_subscribers>,
+        decides<SignalsAwaited, NettingBook, keys::of_product>,
         folds<IntentCreated, NettingBook, keys::of_product>,
         decides<IntentCancelRequested, NettingBook, keys::of_product>,
         decides<IntentsReturned, Subscription, keys::rows_to_subscriptions>,

@@ -111,6 +111,7 @@ using AnyMessage = std::variant<
     // standing instructions
     SetInstructions, InstructionsApplied, MarginUpdated,
     StopLevelSet, PositionProtected, StopOrderPlanned, StopLevelCrossed, StopCrossingConfirmed, StopTriggered, SignalPriced,
+    SignalsAwaited,
     // plans
     SetPlan, FollowPlan, KeepCash, RebalanceInvestors, PlanSet, PlanFollowed, CashKept, InvestmentDue, ResizeRequested,
     ResizeDeferred, ResizeDue, ResizeEnded, LotMoveProposed, LotMoveAccepted, LotsMoved, ReinvestIncome, CollectFees,

@@ -6,6 +6,16 @@
 
 namespace tally {
 
+// Several sources signal in a product at the same close. The host sends this before their signals, and again after them with an
+// earlier `until`. The netting book forms no shared batch until then, so that their intents are netted together.
+struct SignalsAwaited {
+  static constexpr About about{700, 1, Layer::intent, "strategy.intent", "product until", all_fields, Speaker::shard, 12};
+  ProductId product;
+  std::optional<Time> until;           // none: until the next such message
+  std::optional<Time> priced_after{};  // orders trade at a later price than one of this time, so a cross waits for it too
+};
+BOOST_DESCRIBE_STRUCT(SignalsAwaited, (), (product, until, priced_after))
+
 // One subscription's part of a batch. close and open are signed and point the same way.
 struct BatchRow {
   IntentId intent;
@@ -170,7 +180,7 @@ BOOST_DESCRIBE_STRUCT(ReturnedRow, (), (intent, unfilled))
 struct IntentsReturned {
   static constexpr About about{73, 2, Layer::execution, "strategy.batch", "batch number", 5, Speaker::shard, 8, {{{1, 5}}}};
   BatchId batch;           // number 0: never part of a batch
-  RuleId rule;             // FILLED, CANCELLED, ORDER_REJECTED, ORDER_CANCELED, ORDER_EXPIRED, MID_UNAVAILABLE, BELOW_MIN_LOT
+  RuleId rule;             // FILLED, CANCELLED, ORDER_REJECTED, ORDER_CANCELED, ORDER_EXPIRED, BELOW_MIN_LOT
   std::string reason;
   std::vector<ReturnedRow> rows;  // ascending by intent
   std::uint64_t number = 0;       // the n-th of its book and kind

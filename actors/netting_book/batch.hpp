@@ -1,10 +1,12 @@
 // The intents that are netted, judged and executed together, as the netting book keeps them.
 //
-//             RiskApproved                     crossed, or one-sided
-//   judging ---------------> (mid unusable:) ------------------------> ordered ---> gone: executed whole
-//      |                     waiting_for_mid                              |
-//      '--> gone: everything was denied                                   |--> ended: its order closed short
-//                                                                         '--> gone: its order was rejected
+//             RiskApproved
+//   judging ---------------> ordered ---> gone: executed whole, or its order was rejected
+//      |                        |
+//      |                        '--> ended: its order closed short
+//      '--> gone: everything was denied or crossed
+//
+// Only the batches of earlier releases can be waiting_for_mid.
 //
 // Quantities are counted in the product's lots, as they were when the batch formed.
 #pragma once

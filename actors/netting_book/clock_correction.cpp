@@ -38,6 +38,8 @@ void NettingBook::evolve(State& state, const ClockSetBack& correction) {
   for (Time* time : {&state.mark_at, &state.expiry_check_at, &state.stall_check_at, &state.order_cap_until})
     set_back(*time, correction);
   if (state.mid) set_back(state.mid->at, correction);
+  set_back(state.mid_wait.check_at, correction);
+  set_back(state.priced_after, correction);
   set_back(state.shared.waiting, correction);
   for (Batch& batch : state.open) set_back(batch, correction);
   for (Batch& batch : state.ended) set_back(batch, correction);

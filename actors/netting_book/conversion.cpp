@@ -30,7 +30,7 @@ void void_batches(NettingBook::State& state) {
     for (StopOrder& order : *orders) order.batch.voided = true;
 }
 
-// Returns intents that are queued or waiting for a mid price to their subscriptions. A batch in the risk check is returned when
+// Returns queued intents to their subscriptions. A batch in the risk check is returned when
 // its approval arrives, and a batch with an order is returned when the order ends.
 void give_back_unordered(const NettingBook::State& state, const Moment& moment, Output& out) {
   Returns return_intents(state, out);
@@ -40,8 +40,6 @@ void give_back_unordered(const NettingBook::State& state, const Moment& moment, 
     std::ranges::sort(rows, {}, &ReturnedRow::intent);
     return_intents({ProductId(moment.self), kind, 0}, given_back::ask_again, voided_reason, std::move(rows));
   }
-  if (const Batch* batch = shared_batch(state); batch && batch->phase == BatchPhase::waiting_for_mid)
-    give_back_voided(*batch, return_intents);
 }
 
 void convert_prices(NettingBook::State& state, const PositionsConverted& split) {

@@ -168,7 +168,7 @@ bool may_replace_order(const State& state, const Batch& batch, const Member& wit
   return !batch.patient && (withdrawn.expires_at != Time{} || is_closed(state.closure, now));
 }
 
-// What stands against the order and was not crossed waits for the next batch.
+// Earlier releases ordered one side of a batch that had no mid. The other side waits for the next batch.
 void put_other_side_back(State& state, Batch& batch, Side side) {
   const Side other = side == Side::buy ? Side::sell : Side::buy;
   const auto stands_there = [&](const Member& member) { return on_side(member, other); };
@@ -200,6 +200,11 @@ void NettingBook::evolve(State& state, const MarkCaptured& captured) {
 }
 
 void NettingBook::evolve(State& state, const MidPriceCaptured& captured) { state.mid = captured; }
+
+void NettingBook::evolve(State& state, const SignalsAwaited& awaited) {
+  state.signals_until = awaited.until.value_or(Time{INT64_MAX});
+  state.priced_after = awaited.priced_after;
+}
 
 void NettingBook::evolve(State& state, const IntentCreated& created) {
   Lane& lane = created.reason == IntentReason::withdrawal ? state.withdrawals : state.shared;
@@ -238,6 +243,8 @@ void NettingBook::evolve(State& state, const DeadlineReached& reached) {
   if (reached.name == entry_expiry_deadline &&
       std::ranges::any_of(state.open, [](const Batch& open) { return survives_clock_setback(open.rules); }))
     state.expiry_check_at = std::min(state.expiry_check_at, reached.at);
+  if (state.signals_until && reached.name == signals_deadline(*state.signals_until)) state.signals_until.reset();
+  if (state.mid_wait.check_at && reached.name == mid_deadline(state.shared.formed + 1)) state.mid_wait = {state.mid_wait.checks + 1};
   if (state.window && reached.name == window_deadline(state.window->number)) state.window->over = true;
   for (Batch& batch : state.open)
     if (batch.patient && reached.name == patience_deadline(batch.id)) batch.patience_over = true;
@@ -352,6 +359,7 @@ void NettingBook::evolve(State& state, const OrderChanged& answer) {
 void NettingBook::evolve(State& state, const NettingBatchFormed& formed) {
   Lane& lane = lane_of(state, formed.batch.kind);
   lane.formed = formed.batch.number;
+  if (formed.batch.kind == BatchKind::shared) state.mid_wait = {};
   if (state.protection && formed.batch.kind == BatchKind::shared) state.protection->quote = {};
   if (state.may_be_halted && (state.ended.empty() || formed.formed_at - state.ended.back().formed_at > ns_per_day))
     state.may_be_halted = false;
@@ -445,7 +453,9 @@ void NettingBook::evolve(State& state, const IntentsReturned& returned) {
   if (state.protection) netting::record_stop_returns(state, returned);
   if (returned.batch.number == 0) {
     take_back_waiting(state, lane, returned);
-    if (returned.batch.kind == BatchKind::shared && lane.waiting.empty()) state.window.reset();
+    if (returned.batch.kind != BatchKind::shared || !lane.waiting.empty()) return;
+    state.window.reset();
+    state.mid_wait = {};
     return;
   }
   Batch* batch = find_open(state, returned.batch);
@@ -471,13 +481,14 @@ void NettingBook::evolve(State& state, const DeadlineSet& set) {
   netting::record_hold_time(state, set);
   if (set.name == netting::stall_deadline) state.stall_check_at = set.at;
   if (set.name == entry_expiry_deadline) state.expiry_check_at = set.at;
+  if (set.name == mid_deadline(state.shared.formed + 1)) state.mid_wait.check_at = set.at;
   if (set.name == window_deadline(state.windows + 1)) {
     state.window = Window{++state.windows, false};
     return;
   }
   for (Batch& batch : state.open) {
     if (batch.phase != BatchPhase::judging && batch.phase != BatchPhase::waiting_for_mid) continue;
-    if (set.name != mid_deadline(batch.id)) continue;
+    if (set.name != "mid:" + text_of(batch.id)) continue;  // as earlier releases set it
     // The first question is asked at once, so its moment is when the wait began.
     if (batch.phase == BatchPhase::judging) batch.mid_wait_ends = set.at + state.mid_wait_ms * ns_per_ms;
     batch.phase = BatchPhase::waiting_for_mid;

@@ -6,8 +6,6 @@
 #include <algorithm>
 
 #include "actors/rules/wording.hpp"
-#include "market/boundary/possible.hpp"
-#include "market/market_data/market_hours.hpp"
 #include "actors/rules/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/held_exits.hpp"
@@ -20,18 +18,6 @@ namespace {
 
 using State = NettingBook::State;
 
-const RuleId mid_unavailable(Code::MID_UNAVAILABLE);
-
-std::string why_unusable(const State& state, const Moment& moment) {
-  if (!state.mid) return "no order book is available";
-  if (state.mid->state == BookState::locked) return "the book is locked";
-  if (state.mid->state == BookState::crossed) return "the book is crossed";
-  if (state.mid->state != BookState::two_sided) return "the book has no bid or no ask";
-  if (!boundary::may_trade_at(state.mid->mid, state.negative_prices))
-    return worded("the mid price {} is not a valid price", state.mid->mid);
-  return "the book is " + std::to_string((moment.now - state.mid->at) / ns_per_ms) + " ms old";
-}
-
 Quantity quantity_on_order(const State& state, Side side) {
   Quantity sum;
   for (const Batch& batch : state.open)
@@ -43,11 +29,12 @@ Quantity quantity_on_order(const State& state, Side side) {
 // that the remaining positions cannot absorb counts. Sending those lots would open a position on the other side.
 std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots) {
   const auto closable = [&](Quantity quantity) { return side == Side::sell ? quantity : -quantity; };
-  Quantity missing = -closable(state.drift);
+  const Quantity missing = -closable(state.drift);
   if (missing <= Quantity{} || !state.base_currency.empty()) return 0;
-  for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing += std::min(closable(exit.quantity), Quantity{});
-  const Quantity remaining = closable(state.position) - quantity_of(lots, batch.lot) - quantity_on_order(state, side);
-  const Quantity uncovered = missing - std::max(remaining, Quantity{});
+  Quantity held;  // the held exits bear this much of the shortfall, so their positions can absorb no more
+  for (const HeldExit& exit : held_exits(state, batch.formed_at)) held -= std::min(closable(exit.quantity), Quantity{});
+  const Quantity remaining = closable(state.position) - held - quantity_of(lots, batch.lot) - quantity_on_order(state, side);
+  const Quantity uncovered = missing - held - std::max(remaining, Quantity{});
   if (uncovered <= Quantity{}) return 0;
   const std::int64_t whole = whole_lots(uncovered, batch.lot);
   return std::min(lots, quantity_of(whole, batch.lot) == uncovered ? whole : whole + 1);
@@ -116,11 +103,6 @@ bool all_want_it_cancelled(const Batch& batch, Side side, const std::vector<Spli
 
 }  // namespace
 
-bool mid_usable(const State& state, Time now) {
-  return state.mid && state.mid->state == BookState::two_sided && boundary::may_trade_at(state.mid->mid, state.negative_prices) &&
-         open_time_between(state.mid->at, now, state.closure) <= state.mid_age_ms_max * ns_per_ms;
-}
-
 std::pair<RuleId, std::string> why_held_back(const State& state) {
   if (state.drift == Quantity{}) return {given_back::ask_again, "the remaining quantity exceeds the broker's maximum order size"};
   return {drift_open, worded("the broker's position differs from the recorded position by {}, so exits beyond the broker's "
@@ -144,9 +126,8 @@ bool opens_for_stopped(const Batch& ordered) {
   return false;
 }
 
-// Returns true if no order was sent, so that the batch is finished.
-bool cross_and_order(const State& state, const Batch& batch, const Moment& moment, Returns& return_intents, Output& out) {
-  if (give_back_if_held(state, batch, moment, return_intents)) return true;
+void cross_and_order(const State& state, const Batch& batch, const Moment& moment, Returns& return_intents, Output& out) {
+  if (give_back_if_held(state, batch, moment, return_intents)) return;
   const SideLots sides = lots_by_side(batch);
   InternalNettingSettled settled;
   if (sides.two_sided()) settled = settle_cross(batch, *state.mid);
@@ -166,40 +147,6 @@ bool cross_and_order(const State& state, const Batch& batch, const Moment& momen
   } else {
     return_intents(batch.id, below_min_lot, "the remaining exit quantity is less than one lot", rows_at_end(batch, false));
   }
-  return sendable.lots == 0;
-}
-
-// Whether a batch that waits for a mid price now has one, or no longer needs one.
-bool can_go_on(const State& state, const Batch& batch, Time now) {
-  return batch.phase == BatchPhase::waiting_for_mid && (mid_usable(state, now) || !lots_by_side(batch).two_sided());
-}
-
-void ask_for_mid(const Batch& batch, Time at, const Moment& moment, Output& out) {
-  out(DeadlineSet{{NettingBook::kind, moment.self}, mid_deadline(batch.id), at});
-}
-
-// Handles the timeout of the wait for a mid price. Entries are returned, and only the larger side of the exits is ordered.
-void execute_without_mid(const State& state, const Batch& batch, const Moment& moment, Output& out) {
-  if (Returns return_intents(state, out); give_back_if_held(state, batch, moment, return_intents)) return;
-  const std::string why = worded("no mid price is available for the internal cross: {}", why_unusable(state, moment));
-  out(AlertTriggered{mid_unavailable, Severity::warning, text_of(batch.id), why, moment.now});
-  SideLots exit_lots;
-  for (const Member& member : batch.members) {
-    const std::int64_t lots = whole_lots(member.wish.close, batch.lot);
-    (lots > 0 ? exit_lots.buy : exit_lots.sell) += std::abs(lots);
-  }
-  const Side side = exit_lots.heavier();
-  const Orderable sendable = exit_lots.on(side) > 0 ? orderable_now(state, batch, side, exit_lots.on(side)) : Orderable{};
-  if (exit_lots.on(side) > 0 && sendable.lots == 0)
-    return Returns(state, out)(batch.id, sendable.why, sendable.reason, rows_after(batch, {}));
-  std::vector<ReturnedRow> returned_entries;
-  for (const Member& member : batch.members) {
-    const std::int64_t lots = whole_lots(member.wish.close, batch.lot);
-    const Quantity returned_quantity = lots == 0 ? member.wanted() : member.wish.open;
-    if (returned_quantity != Quantity{}) returned_entries.push_back({member.wish.intent, returned_quantity});
-  }
-  Returns(state, out)(batch.id, mid_unavailable, why, std::move(returned_entries));
-  if (sendable.lots > 0) out(NetOrderRequested{batch.id, side, quantity_of(sendable.lots, batch.lot)});
 }
 
 }  // namespace tally::netting

@@ -10,19 +10,9 @@ namespace tally::netting {
 inline const RuleId drift_open{Code::DRIFT_OPEN};
 inline const RuleId below_min_lot{Code::BELOW_MIN_LOT};
 
-// Whether the product has a valid and recent mid price for an internal cross.
-bool mid_usable(const NettingBook::State& state, Time now);
-
-// Whether a batch that waits for a mid price now has one, or no longer needs one.
-bool can_go_on(const NettingBook::State& state, const Batch& batch, Time now);
-void ask_for_mid(const Batch& batch, Time at, const Moment& moment, Output& out);
-
-// Crosses opposite intents and orders the rest. Returns true if no order was sent, so that the batch is finished.
-bool cross_and_order(const NettingBook::State& state, const Batch& batch, const Moment& moment, Returns& return_intents,
+// Crosses opposite intents and orders the rest. A batch with both sides needs a usable mid.
+void cross_and_order(const NettingBook::State& state, const Batch& batch, const Moment& moment, Returns& return_intents,
                      Output& out);
-
-// Handles the timeout of the wait for a mid price. Entries are returned, and only the larger side of the exits is ordered.
-void execute_without_mid(const NettingBook::State& state, const Batch& batch, const Moment& moment, Output& out);
 
 // The code and reason for an order that was smaller than its batch's net quantity.
 std::pair<RuleId, std::string> why_held_back(const NettingBook::State& state);

@@ -7,6 +7,7 @@
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/given_back.hpp"
 #include "actors/netting_book/conversion.hpp"
+#include "actors/netting_book/crossing.hpp"
 #include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/execution.hpp"
@@ -183,15 +184,13 @@ void give_back_outdated(const State& state, bool only_reversals, const Moment& m
   back(no_batch(moment, BatchKind::shared), Code::QUOTE_MISSING, "the entry waited behind a stalled order", std::move(rows));
 }
 
-// The oldest exit decides the side.
 void form_bypass(const State& state, StopGate* gate, std::uint64_t number, const Moment& moment, Returns& back, Output& out) {
   give_back_outdated(state, true, moment, back);
   std::vector<Member> exits = take_waiting(state, BatchKind::shared, moment, back);
   std::erase_if(exits, [](const Member& member) { return member.wish.close == Quantity{}; });
   if (gate) gate->admit(BatchKind::shared, exits);
   if (exits.empty()) return;
-  const auto side = sign(std::ranges::min(exits, {}, &Member::age).wish.close);
-  std::erase_if(exits, [&](const Member& member) { return sign(member.wish.close) != side; });
+  keep_first_side(exits);
   form(state, {ProductId(moment.self), BatchKind::withdrawal, number}, std::move(exits), moment, out);
 }
 
@@ -199,6 +198,7 @@ void form_shared(const State& state, StopGate* gate, const Moment& moment, Retur
   give_back_outdated(state, false, moment, back);
   std::vector<Member> members = take_waiting(state, BatchKind::shared, moment, back);
   if (gate) gate->admit(BatchKind::shared, members);
+  select_for_cross(state, members, moment, out);
   const BatchId id{ProductId(moment.self), BatchKind::shared, state.shared.formed + 1};
   if (!members.empty()) form(state, id, std::move(members), moment, out);
 }
@@ -210,6 +210,9 @@ bool forms_at_once(const State& state) {
   };
   return state.netting_window_ms == 0 && std::ranges::none_of(state.shared.waiting, is_staged);
 }
+
+// The deadline ends the wait. The time bounds it in case an operator has quarantined the input that would have set that deadline.
+bool awaits_signals(const State& state, Time now) { return state.signals_until >= now + -ns_per_s; }
 
 void open_window(const State& state, const Moment& moment, Output& out) {
   const Time end = moment.now + state.netting_window_ms * ns_per_ms;
@@ -319,7 +322,8 @@ const Batch* shared_batch(const State& state) {
 }
 
 std::string window_deadline(std::uint64_t number) { return "window:" + std::to_string(number); }
-std::string mid_deadline(const BatchId& batch) { return "mid:" + text_of(batch); }
+std::string signals_deadline(Time until) { return "signals:" + std::to_string(until.ns); }
+std::string mid_deadline(std::uint64_t next_batch) { return "mid:" + std::to_string(next_batch); }
 std::string patience_deadline(const BatchId& batch) { return "patience:" + text_of(batch); }
 
 const RuleId& cancelled_rule() {
@@ -337,6 +341,11 @@ const RuleId& order_denied_rule() {
   return denied;
 }
 
+// Even a deadline of this instant follows those of the investors' groups and of the pending entries.
+void NettingBook::decide(const State&, const SignalsAwaited& awaited, const Moment& moment, Out<Events>& out) {
+  if (awaited.until) out(DeadlineSet{{kind, moment.self}, signals_deadline(*awaited.until), *awaited.until});
+}
+
 void NettingBook::decide(const State& state, const RiskApproved& approved, const Moment& moment, Out<Events>& out) {
   const Batch* batch = open_batch(state, approved.batch);
   if (!batch || batch->phase != BatchPhase::judging) return;  // a retry
@@ -350,8 +359,8 @@ void NettingBook::decide(const State& state, const RiskApproved& approved, const
     return give_back(*batch, rule::product_ended, "the product has expired or was delisted", opens, back);
   if (judged_late(*batch, moment) && std::ranges::any_of(batch->members, opens))
     return give_back(*batch, given_back::stale, "the intent was delayed by a stopped entity", opens, back);
+  if (sides.two_sided() && !mid_usable(state, moment.now)) return give_back_stopped(*batch, back);  // the approval is late
   announce_exits_in_restore(state, *batch, moment, back);
-  if (sides.two_sided() && !mid_usable(state, moment.now)) return ask_for_mid(*batch, moment.now, moment, out);
   cross_and_order(state, *batch, moment, back, out);
 }
 
@@ -361,25 +370,18 @@ void NettingBook::decide(const State& state, const OpeningsCancelRequested& stop
   stop_signals(state, stop.scope, moment, back);
   back(no_batch(moment, BatchKind::shared), given_back::openings_stopped, "entry orders were halted",
        waiting_openings(state.shared, [](const Member& member) { return member.stopped; }));
-  if (const Batch* batch = shared_batch(state);
-      batch && batch->phase == BatchPhase::waiting_for_mid && holds_stopped_opening(*batch))
-    give_back_stopped(*batch, back);
 }
 
 void NettingBook::decide(const State& state, const SubscriptionUpdated& moved, Row row, const Moment& moment, Out<Events>& out) {
   if (row.index == row_of_left_contract) decide(state, entries_left_behind(moved), moment, out);
 }
 
-// A usable mid is conclude's to take; here the wait goes on or ends.
-void NettingBook::decide(const State& state, const DeadlineReached& reached, const Moment& moment, Out<Events>& out) {
+// An earlier release may have left a batch that waits for a mid. Its intents are repeated.
+void NettingBook::decide(const State& state, const DeadlineReached&, const Moment&, Out<Events>& out) {
   const Batch* batch = shared_batch(state);
   if (!batch || batch->phase != BatchPhase::waiting_for_mid) return;
-  if (reached.name != mid_deadline(batch->id)) return;
-  if (can_go_on(state, *batch, moment.now)) return;
-  const bool clock_set_back = moment.now < batch->formed_at;
-  if (moment.now >= batch->mid_wait_ends || clock_set_back) return execute_without_mid(state, *batch, moment, out);
-  const std::int64_t quarter = std::max(state.mid_wait_ms * ns_per_ms / 4, ns_per_ms);
-  ask_for_mid(*batch, std::min(moment.now + quarter, batch->mid_wait_ends), moment, out);
+  Returns back(state, out);
+  give_back_stopped(*batch, back);
 }
 
 void NettingBook::decide(const State& state, const OrderFilled& fill, const Moment& moment, Out<Events>& out) {
@@ -505,19 +507,18 @@ void advance_batches(const State& state, StopGate* gate, const Moment& moment, R
   }
   const Batch* batch = shared_batch(state);
   end_what_was_set_aside(state, moment, back, out);
-  bool free = batch == nullptr;
-  if (batch && can_go_on(state, *batch, moment.now)) free = cross_and_order(state, *batch, moment, back, out);
   const std::uint64_t unshared = form_withdrawals(state, gate, moment, back, out);
   watch_stalled_orders(state, moment, out);
   if (state.shared.waiting.empty()) return;
   if (waited(moment) || (batch && unjudged(*batch, moment))) give_back_stale(state, moment, back);
   else give_back_expired(state, moment, back);
-  free = free && !std::ranges::all_of(state.shared.waiting, [&](const Member& member) { return opposes_bypass(state, member); });
+  const bool free = !batch && !std::ranges::all_of(state.shared.waiting, [&](const Member& member) { return opposes_bypass(state, member); });
   if (!free) await_expiry(state, moment, out);
   const bool gathered = waited(moment) || forms_at_once(state) || (state.window && state.window->over);
-  if (gathered && free) return form_shared(state, gate, moment, back, out);
-  if (gathered && exits_may_bypass(state, moment.now)) return form_bypass(state, gate, unshared + 1, moment, back, out);
   if (!gathered && !state.window) open_window(state, moment, out);
+  if (!gathered || awaits_signals(state, moment.now)) return;
+  if (free) return form_shared(state, gate, moment, back, out);
+  if (exits_may_bypass(state, moment.now)) form_bypass(state, gate, unshared + 1, moment, back, out);
 }
 
 void advance_book(const State& state, const Moment& moment, Output& out) {
@@ -526,8 +527,7 @@ void advance_book(const State& state, const Moment& moment, Output& out) {
   StopGate gate(state, moment, back, out);
   cancel_unsafe_stops(state, gate);
   advance_batches(state, &gate, moment, back, out);
-  const Batch* batch = shared_batch(state);
-  maintain_stops(state, back.any() || (batch && can_go_on(state, *batch, moment.now)), gate, moment, out);
+  maintain_stops(state, back.any(), gate, moment, out);
 }
 
 }  // namespace

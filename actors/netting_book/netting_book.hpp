@@ -26,9 +26,9 @@
 //               is over, or others wait for the book, it goes to the market after all, or its rest is given back
 //   what a venue takes   nothing is ordered that the venue would refuse: it is given back under the rule that it breaks. What is more
 //               than one order may be follows in the next
-//   never meet      our own orders never stand against each other. Where the mid stays unusable until mid_wait_ms is over,
-//                   what opens is given back and only what closes goes to market: the side that closes more as this batch's
-//                   order (the sellers where both close the same), the other side waits and joins the next batch
+//   one close       while the host awaits more signals of a close (SignalsAwaited), no shared batch forms
+//   never meet      our own orders never stand against each other. Opposite intents are crossed at a price that the market offers,
+//                   or else ordered one side after the other (crossing.hpp)
 //   no more than is there   where the provider holds less than the books, as much of a closing order stays back as nobody else
 //                   could bear: it is given back as DRIFT_OPEN until the drift has an owner. No flat opens the other side
 //   sold once       an exit that may have been made by hand is held back before it is netted (held_exits.hpp)
@@ -43,9 +43,6 @@
 //                   A corrected price changes its cash only
 //   converted       a split, a delivery or a settlement voids every intent of the product: its order is cancelled, and it is given
 //                   back as ASK_AGAIN. A fill from before it becomes drift, and so does the venue's bust of such a fill
-//
-// A mid is usable when its book was two-sided, the product may trade at it, and it is not older than mid_age_ms_max. While a
-// batch waits for one, the book asks for a fresh capture by deadlines: at once, then every quarter of mid_wait_ms.
 #pragma once
 
 #include <deque>
@@ -64,7 +61,7 @@ namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 15;
+  static constexpr int reducer_version = 16;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
@@ -73,7 +70,7 @@ struct NettingBook {
                         DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
                         PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported, OrderStalled,
  PositionProtected, QuoteCaptured, OrderAccepted, OrderInDoubt, PriceReached, StopCrossingConfirmed, ClockSetBack,
-                        LotMoveAccepted, LostTradesCounted, LostFillAssigned>;
+                        LotMoveAccepted, LostTradesCounted, LostFillAssigned, SignalsAwaited>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
                         IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched,
  StopOrderPlanned, StopLevelCrossed, StopTriggered, LotsMoved, LostExitCompleted>;
@@ -89,6 +86,12 @@ struct NettingBook {
   struct Window {
     std::uint64_t number = 0;
     bool over = false;
+  };
+
+  // The wait of opposite intents for a mid. Each check is a deadline, with which the host captures its newest one.
+  struct MidWait {
+    std::uint32_t checks = 0;  // so far
+    std::optional<Time> check_at{};
   };
 
   // What there is of each kind of batch.
@@ -117,7 +120,7 @@ struct NettingBook {
     Price mark;
     Time mark_at;
     std::optional<MidPriceCaptured> mid;
-    MarketClosure closure{};  // in which the mid does not age
+    MarketClosure closure{};
 
     Lane shared;
     Lane withdrawals;
@@ -153,11 +156,15 @@ struct NettingBook {
     bool may_be_halted = false;                // nothing was filled since a stalled entry was cancelled
     Boxed<StopBook> protection{};
     std::uint16_t rules = 1;                   // of the newest RiskApproved
+    MidWait mid_wait{};
+    std::optional<Time> signals_until{};       // of the last SignalsAwaited, until its deadline is reached
+    std::optional<Time> priced_after{};        // as in the last SignalsAwaited
   };
 
   static void watches(const State&, PriceWatch& out);  // stop_orders.cpp
 
   static void decide(const State&, const IntentCancelRequested&, const Moment&, Out<Events>&);
+  static void decide(const State&, const SignalsAwaited&, const Moment&, Out<Events>&);
   static void decide(const State&, const RiskApproved&, const Moment&, Out<Events>&);
   static void decide(const State&, const OpeningsCancelRequested&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
@@ -178,6 +185,7 @@ struct NettingBook {
   static void evolve(State&, const MidPriceCaptured&);
   static void evolve(State& state, const MarketHoursReported& hours) { state.closure = hours.closure; }
   static void evolve(State& state, const BrokerTermsReported& terms) { state.cash_rounding = terms.cash_rounding; }
+  static void evolve(State&, const SignalsAwaited&);
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentCancelRequested&);
   static void evolve(State&, const DeadlineReached&);
@@ -224,6 +232,7 @@ struct NettingBook {
   static void evolve(State&, const LostExitCompleted&) {}
 };
 BOOST_DESCRIBE_STRUCT(NettingBook::Window, (), (number, over))
+BOOST_DESCRIBE_STRUCT(NettingBook::MidWait, (), (checks, check_at))
 BOOST_DESCRIBE_STRUCT(NettingBook::Lane, (), (waiting, formed, returns))
 BOOST_DESCRIBE_STRUCT(NettingBook::ReturnedExit, (), (age, quantity, tried_at, held))
 BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
@@ -232,7 +241,8 @@ BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                        shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
                        correction_count, tick, bounds, entries, departed, busts_as_drift, currency, base_currency, converted_at,
                        product_ended, cash_rounding, expiry_check_at, stall_check_at, exits, returned_exits, drift_number,
-                       drift_cash, alerted_drift, lost, order_cap, order_cap_until, may_be_halted, protection, rules))
+                       drift_cash, alerted_drift, lost, order_cap, order_cap_until, may_be_halted, protection, rules,
+                       mid_wait, signals_until, priced_after))
 
 // The batch of that id that is judged, waits or executes; nullptr where there is none.
 const Batch* open_batch(const NettingBook::State& state, const BatchId& id);
@@ -250,7 +260,8 @@ LedgerEvent with_currencies(const NettingBook::State& state, LedgerEvent event) 
 // Names of the book's deadlines.
 inline constexpr const char* entry_expiry_deadline = "expiry";
 std::string window_deadline(std::uint64_t number);    // "window:3"
-std::string mid_deadline(const BatchId& batch);       // "mid:BTC-USD#12"
+std::string signals_deadline(Time until);             // "signals:1700000000000000000"
+std::string mid_deadline(std::uint64_t next_batch);   // "mid:12"
 std::string patience_deadline(const BatchId& batch);  // "patience:BTC-USD#12"
 
 // Rules of IntentsReturned that tell what became of an ordered batch: CANCELLED answers a wish to cancel and changes nothing

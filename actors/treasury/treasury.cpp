@@ -188,8 +188,8 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
           false, moment, out);
       continue;
     }
+    if (!settle_fractions_for_payout(state, payout, out)) continue;
     if (takes_cash && !defers_payment) cleared += amount;
-    settle_fractions_for_payout(state, payout, out);
     authorize_payout(state, payout, solvency[index], defers_payment, out);
   }
   if (scope != ReviewScope::debtors) start_supplementary_payouts(state, out);

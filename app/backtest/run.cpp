@@ -341,6 +341,7 @@ EngineHooks Run::hooks() {
   const bool has_operator = config_.resume_after_ns || !config_.commands.empty() || !config_.plans.empty();
   if (!config_.facts.empty() || !config_.signals.empty() || has_operator)
     hooks.scheduled = {[this] { return next_input(); }, [this](Time now) { take_inputs(now); }};
+  if (!config_.signals.empty()) hooks.scheduled.signals = [this](Time now) { return senders_due_by(now); };
   if (!config_.rates.empty()) hooks.rate_of = [this](ProductId product) { return rate_of(config_.product(product)->currency); };
   if (config_.investors.size() > 1 && std::ranges::any_of(config_.facts, covers_a_period, &ScheduledFact::fact))
     history_ = std::make_unique<MemoryJournal>(MemoryJournal::Keep::bytes);

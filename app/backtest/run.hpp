@@ -75,6 +75,7 @@ class Run {
   // run_inputs.cpp
   std::optional<Time> next_input() const;
   void take_inputs(Time now);
+  SignalSenders senders_due_by(Time time) const;
   void take_signals(Time now);
   void renew_mark(ProductId product, Time now);
   void send(const ScheduledSignal& scheduled, Time now);

@@ -27,6 +27,13 @@ void Run::take_inputs(Time now) {
   if (next_visit_ && *next_visit_ <= now) visit(now);
 }
 
+SignalSenders Run::senders_due_by(Time time) const {
+  SignalSenders senders;
+  for (std::size_t i = next_signal_; i < config_.signals.size() && config_.signals[i].at <= time; ++i)
+    senders.emplace(config_.signals[i].product, config_.signals[i].source);
+  return senders;
+}
+
 // A signal dated inside a bar is delayed until the bar closes, because no price is known for its exact time.
 void Run::take_signals(Time now) {
   const auto is_due_by = [&](Time time) {
@@ -39,7 +46,9 @@ void Run::take_signals(Time now) {
     signals_wait_until_ = bar->closed_at;
     return;
   }
+  engine_.await_signals(senders_due_by(now));
   for (; is_due_by(now); ++next_signal_) send(config_.signals[next_signal_], now);
+  engine_.release_signals();
 }
 
 // Republishes the last close with the current time, so that the price does not count as stale while the market is closed.

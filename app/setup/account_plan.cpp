@@ -115,8 +115,7 @@ std::string first_profile_text(const AccountPlan& plan) {
       << "  positionMax: 1000000000000000000  # in units of any product, so the notional limits apply first\n"
       << "  orderQuantityMax: 1000000000000000000\n";
   if (plan.survey.has_delayed_quotes)
-    out << "  markAgeMsMax: 1800000  # the broker's quotes are delayed. Remove this and the next line if you subscribe to them\n"
-        << "netting: {midAgeMsMax: 1800000}\n";
+    out << "  markAgeMsMax: 1800000  # the broker's quotes are delayed. Remove this line if you subscribe to them\n";
   return out.str();
 }
 

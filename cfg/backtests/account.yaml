@@ -38,7 +38,7 @@ products:
     multiplier: 1
 
 netting:
-  windowMs: 0                  # intents within this window are netted; 0: only those from the same input
+  windowMs: 0                  # intents within this window are netted; 0: only the signals of one close
   midWaitMs: 5000              # how long an internal cross waits for a usable mid price
   midAgeMsMax: 60000           # an older mid price is stale
 

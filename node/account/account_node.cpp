@@ -244,6 +244,7 @@ void AccountNode::start_strategies(bool files_at_start) {
   if (live_marks_) ports.closures = [this](ProductId product) { return live_marks_->closures(product); };
   ports.mark = [this](ProductId product) { return market_.mark(product); };
   ports.last_bar = [this](ProductId product) { return market_.last_bar(product); };
+  ports.await_signals = std::bind_front(&AccountNode::await_signals, this);
   ports.bundled_models = profile_.bundled_models;
   ports.live = profile_.clock == ClockChoice::live;
   ports.has_feeds = !profile_.feeds.empty();

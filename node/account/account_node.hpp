@@ -134,6 +134,7 @@ class AccountNode {
   void take_committed(const Entry& entry);
   void see(std::span<const BarObserved> bars, const std::string& source);
   void make_time_steps();
+  void await_signals(ProductId product, bool are_complete);
   std::vector<BarObserved> valid_bars(std::span<const BarObserved> bars, const Node::Done& done);
   void match(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source, const Node::Done& done);
   void see_venue_bars(std::span<const BarObserved> told);

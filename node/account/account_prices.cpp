@@ -1,6 +1,7 @@
 // The part of AccountNode that receives bars and prices. ground() returns the context for validating them.
 #include "actors/host/backtest/time_step.hpp"
 #include "node/account/account_node.hpp"
+#include "node/account/marks/live_marks.hpp"
 #include "node/account/step_follower.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "node/venue/bar_tape.hpp"
@@ -71,8 +72,24 @@ void AccountNode::make_time_steps() {
     if (!closures.empty()) node_->submit(account(), std::move(closures), name_);
     strategies_->close_periods(end);
   };
+  ports.fills_at_open = backtest::fills_at_open(profile_.venue.fills);
   steps_ = std::make_unique<TimeSteps>(*node_, account(), std::move(ports));
   step_follower_ = std::make_unique<StepFollower>(*steps_);
+}
+
+// Before the signals, the wait is bounded in case the node fails meanwhile. After them, it lasts until the investors' groups
+// have assigned their slots.
+void AccountNode::await_signals(ProductId product, bool are_complete) {
+  constexpr std::int64_t wait_ns_max = 5 * ns_per_s;
+  const Time now = time_->now();
+  SignalsAwaited awaited{product, are_complete ? now : now + wait_ns_max};
+  if (are_complete)
+    for (const Deadline& deadline : node_->deadlines(account()))
+      if (deadline.target.kind == EntityKind::investor && deadline.at <= now + wait_ns_max)
+        awaited.until = std::max(*awaited.until, deadline.at);
+  if (steps_->crosses_at_open()) awaited.priced_after = now;
+  if (live_marks_ && live_marks_->quotes().is_supported()) awaited.priced_after = market_.last_bar(product).closed_at;
+  node_->submit(account(), {awaited}, name_);
 }
 
 // Feeds one time step of bars to the built-in venue, including the bars' opens if the step needs them.

@@ -5,6 +5,7 @@
 #include "node/account/time_steps.hpp"
 
 #include <boost/json.hpp>
+#include <ranges>
 
 #include "actors/host/backtest/time_step.hpp"
 #include "actors/investor/groups.hpp"
@@ -52,6 +53,10 @@ std::optional<Time> TimeSteps::advance_to_bars(std::span<const BarObserved> bars
       advance_through_deadlines(bars.front().closed_at, phase_ == Phase::idle ? bars : bars.first(0));
   if (!open_time) return std::nullopt;
   set_phase(Phase::opening);
+  {
+    const std::lock_guard lock(mutex_);
+    open_products_ = bars | std::views::transform(&BarObserved::product) | std::ranges::to<std::set>();
+  }
   node_.hold_prices(account_);
   node_.time().set(*open_time);
   for (const BarObserved& bar : bars) ports_.set_price(backtest::opening_price(bar, *open_time));
@@ -82,7 +87,8 @@ std::optional<Time> TimeSteps::advance_through_deadlines(Time close_time, std::s
     const std::optional<Time> period_end = period_end_before(unopened_bars);
     const Time stop = std::min(next == deadlines.end() ? close_time : next->at, period_end.value_or(close_time));
     const std::optional<Time> open_time = backtest::opening_time(unopened_bars, now);
-    if (open_time && *open_time < stop && wants_opening(deadlines, state_of)) return open_time;
+    const bool has_cross = std::ranges::any_of(deadlines, [this](const Deadline& one) { return waits_for_open(one); });
+    if (open_time && *open_time < stop && (has_cross || wants_opening(deadlines, state_of))) return open_time;
     if (stop >= close_time) break;
     if (stop == period_end)
       close_periods(stop);
@@ -150,8 +156,14 @@ void TimeSteps::publish(std::vector<MarkCaptured> marks) {
   for (const MarkCaptured& mark : marks) held_marks_[mark.product] = mark;
 }
 
+bool TimeSteps::waits_for_open(const Deadline& deadline) const {
+  if (!crosses_at_open() || !backtest::is_mid_check(deadline)) return false;
+  const std::lock_guard lock(mutex_);
+  return phase_ != Phase::open || !open_products_.contains(ProductId(deadline.target.key));
+}
+
 bool TimeSteps::postpones(const Deadline& deadline) const {
-  if (phase_ == Phase::opening || phase_ == Phase::matching) return true;
+  if (phase_ == Phase::opening || phase_ == Phase::matching || waits_for_open(deadline)) return true;
   if (deadline.at.ns == actions_deferred_at_ && deadline.target.kind == EntityKind::treasury &&
       deadline.name.starts_with(treasury_deadline::fact))
     return has_deferred_action_ = true;

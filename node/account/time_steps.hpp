@@ -1,7 +1,7 @@
 // Sequences each bar of an account on a simulated venue in the same order as a backtest (actors/host/backtest/engine.hpp).
 //
 //   advance_to_bars()  Advances a bar-driven clock towards the close. It stops at each deadline, at the end of a strategy's week
-//                      or month, and at the open if a subscription group needs to trade there.
+//                      or month, and at the open if a subscription group or a cross needs its price.
 //   begin_matching()   Defers prices, timers and strategies while the venue matches the bars and the fills are booked.
 //   finish_step()      Fires the timers due at the close, publishes the closing prices, and then lets strategies signal. Splits
 //                      and other corporate actions of this instant come last.
@@ -15,6 +15,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <span>
 
 #include "actors/host/live/node.hpp"
@@ -28,6 +29,7 @@ class TimeSteps {
     std::function<void(const BarObserved&)> set_price;  // sets the price for later inputs, without notifying any entity
     std::function<std::optional<Time>()> next_period_end;
     std::function<void(Time)> close_periods;
+    bool fills_at_open = false;  // by the venue's fill model
   };
 
   TimeSteps(Node& node, Symbol account, Ports ports) : node_(node), account_(account), ports_(std::move(ports)) {}
@@ -42,8 +44,9 @@ class TimeSteps {
   // Passes prices to the entities that watch them: at once, or at the close if a step is under way.
   void publish(std::vector<MarkCaptured> marks);
   bool postpones(const Deadline& deadline) const;  // implements ShardOptions::postpones
-  void await_close();                              // waits up to ten seconds for the current step to close
-  void stop() { stopping_ = true; }                // ends every wait
+  bool crosses_at_open() const { return moves_clock_ && ports_.fills_at_open; }
+  void await_close();                // waits up to ten seconds for the current step to close
+  void stop() { stopping_ = true; }  // ends every wait
 
  private:
   // `opening` and `matching` last while the venue's fills arrive.
@@ -52,6 +55,7 @@ class TimeSteps {
   std::optional<Time> advance_through_deadlines(Time close_time, std::span<const BarObserved> unopened_bars);
   std::optional<Time> period_end_before(std::span<const BarObserved> bars) const;
   void close_periods(Time end);
+  bool waits_for_open(const Deadline& deadline) const;
   void release_corporate_actions();
   void set_phase(Phase phase);
   void fire_due_deadlines();
@@ -69,6 +73,7 @@ class TimeSteps {
   std::condition_variable closed_;
   std::map<ProductId, MarkCaptured> held_marks_;
   std::map<ProductId, Time> matched_through_;
+  std::set<ProductId> open_products_;  // of the step that was opened last
 };
 
 }  // namespace tally

@@ -116,7 +116,8 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
     add_shortfall_task(treasury.accounts[index].investor, solvency[index].shortfall(), treasury.minimum_unit,
                        is_small_debt(treasury, index, solvency[index].shortfall()), tasks);
   for (const auto& [investor, payout] : treasury.payouts)
-    if (!payout.hold.empty() && payout.hold != Code::FEES_PENDING) add_payout_task(investor, payout.hold, tasks);
+    if (!payout.hold.empty() && payout.hold != Code::FEES_PENDING && payout.hold != Code::MARKET_CLOSED)
+      add_payout_task(investor, payout.hold, tasks);
 }
 
 void add_closed_market_tasks(ShardReading& reading, TaskList& tasks) {

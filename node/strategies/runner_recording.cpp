@@ -25,9 +25,24 @@ std::string describe_missed(const StrategyIntent& intent) {
 
 }  // namespace
 
+std::shared_ptr<void> StrategyWorker::begin_sending() {
+  SignalGathering::Senders senders;
+  bool has_open_step = false;
+  for (const auto& slot : slots_) {
+    for (const WaitingIntent& waiting : slot->intents) senders.emplace(waiting.intent.product, waiting.intent.strategy);
+    if (is_only_worker_ || slot->stage != Slot::Stage::current) continue;
+    const StrategyMember& instance = slot->instance;
+    has_open_step =
+        has_open_step || (instance.version().bindings.size() > 1 && instance.last_bar() > instance.evaluated_through() &&
+                          instance.last_bar().ns % instance.anchor_ns() == 0);
+  }
+  return gathering_.begin_sending(number_in_gathering_, tape_end_, has_open_step, std::move(senders));
+}
+
 // The record functions return false if the account refuses the journal entry. The write is retried later.
 bool StrategyWorker::record_intents() {
   refusal_.clear();
+  const auto sending = begin_sending();
   return std::ranges::all_of(slots_, [&](const auto& slot) { return record_intents(*slot); });
 }
 

@@ -21,7 +21,7 @@ StrategyRunner::StrategyRunner(const std::vector<StrategySetting>& settings, Por
     groups[!ports_.live ? "" : program->damper ? "model " + program->damper->model : "strategy " + name].push_back(setting);
   }
   if (groups.empty()) groups[""];
-  for (const auto& [key, group] : groups) workers_.push_back(std::make_unique<StrategyWorker>(group, ports_, groups.size() == 1));
+  for (const auto& [key, group] : groups) workers_.push_back(std::make_unique<StrategyWorker>(group, ports_, gathering_, groups.size() == 1));
   for (const auto& worker : workers_) worker->start();
   ports_.bars->listen([this] {
     for (const auto& worker : workers_) worker->wake();

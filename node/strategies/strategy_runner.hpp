@@ -12,8 +12,9 @@
 //  - If it is unknown whether an entry was recorded, the state is rebuilt from the journal.
 //  - On a live clock, intents wait until the backlog of bars is evaluated, and only their net result is sent (net_signals.hpp).
 //    On a clock of bars, each is sent before the next bar. An exit is sent however late it is.
-//  - On a live clock, each strategy has its own worker (strategy_worker.hpp), so none waits for another or restarts with it. Those
-//    that share a model share a worker. On a clock of bars, one worker evaluates all of them in lock step.
+//  - On a live clock, each strategy has its own worker (strategy_worker.hpp), so none restarts with another. Their signals
+//    of one close are netted (signal_gathering.hpp). Those that share a model share a worker.
+//    On a clock of bars, one worker evaluates all of them in lock step.
 //  - A role that trades contracts (contract_roller.hpp) goes on after each bar with what is recorded of it.
 //  - What models advise (model_registry.hpp) of a bar stands in the entry of the intent that it led to; where there is none, in
 //    one of its own, after all bars that are there.
@@ -35,6 +36,7 @@
 #include "node/config/models/model_files.hpp"
 #include "node/strategies/contract_roller.hpp"
 #include "node/strategies/model_registry.hpp"
+#include "node/strategies/signal_gathering.hpp"
 #include "node/strategies/strategy_facts.hpp"
 #include "node/strategies/strategy_member.hpp"
 #include "node/venue/bar_tape.hpp"
@@ -83,6 +85,7 @@ class StrategyRunner {
     // On a live clock, settle() and judged() leave out a strategy that has been behind for this long. For a program that runs
     // beside other strategies, an eighth of it applies.
     std::chrono::milliseconds settle_timeout = std::chrono::hours(1);
+    SignalGathering::AwaitSignals await_signals = [](ProductId, bool) {};
   };
   static constexpr Offset keep_every = 4'096;   // entries of the tape between two kept places
 
@@ -121,6 +124,7 @@ class StrategyRunner {
   StrategyWorker& worker_of_model(const std::string& model) const;
 
   const Ports ports_;
+  SignalGathering gathering_{ports_.await_signals};
   std::vector<SignalSourceId> names_;   // in the order of the settings
   std::vector<std::unique_ptr<StrategyWorker>> workers_;
 };

@@ -40,6 +40,14 @@ bool follows_lost_history(const StrategyMember& instance, const BarObserved& bar
          (!ports.closures || ports.closures(bar.product).empty());
 }
 
+// Whether the entry has no bar of another close than `close`, which it updates.
+bool is_same_step(const Entry& entry, std::optional<Time>& close) {
+  const std::optional<Time> before = close;
+  for (const Event& event : entry.events)
+    if (const auto* bar = get_if<BarObserved>(&event.body)) close = bar->closed_at;
+  return close == before;
+}
+
 }  // namespace
 
 StrategyWorker::Slot::Slot(const StrategySetting& setting, StrategyWorker& runner)
@@ -56,13 +64,21 @@ StrategyWorker::Slot::Slot(const StrategySetting& setting, StrategyWorker& runne
       }),
       history(runner.ports_.has_history ? runner.ports_.bars : nullptr, setting.history) {}
 
-StrategyWorker::StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_only_worker)
-    : ports_(ports), is_only_worker_(is_only_worker), polls_(!ports.has_history), models_(ports.models, ports.bundled_models) {
+StrategyWorker::StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, SignalGathering& gathering,
+                               bool is_only_worker)
+    : ports_(ports),
+      gathering_(gathering),
+      is_only_worker_(is_only_worker),
+      polls_(!ports.has_history),
+      models_(ports.models, ports.bundled_models) {
+  std::set<ProductId> products;
   for (const StrategySetting& setting : settings) {
+    for (const StrategyBinding& binding : setting.bind) products.insert(binding.product);
     slots_.push_back(std::make_unique<Slot>(setting, *this));
     name_.append(name_.empty() ? "strategy/" : "+").append(slots_.back()->instance.name().text());
     polls_ = polls_ || !setting.source;
   }
+  number_in_gathering_ = gathering_.add_worker(std::move(products));
   if (!ports_.live) name_ = "strategies";
   if (is_checking_clock()) unchecked_start_ = Clock::now();
   started_at_ = ports_.now();
@@ -275,7 +291,10 @@ bool StrategyWorker::process_chunk(const BarTape::Piece& piece, Offset from) {
     return slot.is_reading && from <= slot.next_offset && slot.next_offset <= offset;
   };
   tape_end_ = std::max(tape_end_, piece.through);
+  std::optional<Time> close;
   for (const EntryPtr& entry : piece.entries) {
+    const bool continues_step = is_same_step(*entry, close) && slots_.size() > 1;
+    if (!ports_.live && !continues_step && !record_intents()) return false;
     const std::optional place = place_of(*entry);
     for (const auto& slot : slots_) {
       if (!reads(*slot, entry->offset)) continue;
@@ -287,8 +306,8 @@ bool StrategyWorker::process_chunk(const BarTape::Piece& piece, Offset from) {
       slot->last_entry = entry;
       slot->next_offset = entry->offset + 1;
     }
-    if (!ports_.live && !record_intents()) return false;
   }
+  if (!ports_.live && !record_intents()) return false;
   for (const auto& slot : slots_)
     if (reads(*slot, piece.through)) slot->next_offset = piece.through + 1;
   if (piece.through >= cached_at_ + StrategyRunner::keep_every) cache_checkpoint();
@@ -348,8 +367,13 @@ bool StrategyWorker::finish_backlog() {
     close_steps(*slot);
     for (const StrategyIntent& intent : slot->instance.supervise(ports_.live ? ports_.now().ns / ns_per_ms : steady_ms()))
       slot->add_intent(intent, intent.anchor_closed_at);
-    record_intents(*slot);
-    if (ports_.live) send_missing_exits(*slot);
+  }
+  if (!current.empty()) {
+    const auto sending = begin_sending();
+    for (Slot* slot : current) {
+      record_intents(*slot);
+      if (ports_.live) send_missing_exits(*slot);
+    }
   }
   const bool has_all_advice = record_advice();
   for (Slot* slot : current) {  // after the signals of all strategies, which are more urgent

@@ -30,8 +30,9 @@ class StrategyWorker {
     bool is_updating = false;  // a new version or a warm-up waits for history
   };
 
-  // `ports` must outlive the worker.
-  StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_only_worker);
+  // `ports` and `gathering` must outlive the worker.
+  StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, SignalGathering& gathering,
+                 bool is_only_worker);
   ~StrategyWorker();
   StrategyWorker(const StrategyWorker&) = delete;
   StrategyWorker& operator=(const StrategyWorker&) = delete;
@@ -107,6 +108,7 @@ class StrategyWorker {
   void evaluate_model(const Slot& slot, const BarObserved& bar);
 
   // runner_recording.cpp
+  std::shared_ptr<void> begin_sending();
   bool record_intents();
   bool record_intents(Slot& slot);
   bool record_next_intent(Slot& slot, bool survives_netting);
@@ -134,6 +136,8 @@ class StrategyWorker {
   std::unique_lock<std::mutex> lock_switches(Slot& slot);
 
   const Ports& ports_;
+  SignalGathering& gathering_;
+  std::size_t number_in_gathering_ = 0;
   const bool is_only_worker_;
   std::string name_;
   bool polls_;  // set if changes to strategy files, or new bars of the node's own venue, must be polled for

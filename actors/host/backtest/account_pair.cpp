@@ -147,19 +147,23 @@ void AccountPair::bar_to_venue(const BarObserved& bar, const BarQuoted* quotes) 
   venue_.submit(std::span<Message>(input), bar.closed_at, "");
 }
 
-bool AccountPair::wants_opening() { return !way_ && !holds_prices_ && tally::wants_opening(account_); }
+bool AccountPair::wants_opening() {
+  if (way_ || holds_prices_) return false;
+  return tally::wants_opening(account_) ||
+         std::ranges::any_of(account_.core().state().deadlines, [this](const Deadline& one) { return waits_for_open(one); });
+}
 
 void AccountPair::retry_at_open(ProductId product, Time now) {
   if (awaiting_open_.erase(product) != 0) submit(EntriesUnblocked{product, 0}, now, "bars");
 }
 
 bool AccountPair::fills_at_open(ProductId product) const {
-  const FillModel fills = exchange_->settings->fills;
-  return !exchange_->book(product) && fills != FillModel::same_close && fills != FillModel::next_close;
+  return !exchange_->book(product) && backtest::fills_at_open(exchange_->settings->fills);
 }
 
 void AccountPair::open(const BarObserved& bar, const BarQuoted* quotes, Time now) {
   const Opening opening{bar, quotes ? std::optional(*quotes) : std::nullopt};
+  open_products_.push_back(bar.product);
   if (is_idle(bar.product)) return skipped_openings_.push_back(opening);
   open_at_venue(opening, now);
   deliver(now);
@@ -219,8 +223,14 @@ const Deadline* AccountPair::first_deadline() const {
   return of_account && of_account->at <= of_venue.begin()->at ? of_account : &*of_venue.begin();
 }
 
+bool AccountPair::waits_for_open(const Deadline& deadline) const {
+  if (!is_mid_check(deadline)) return false;
+  const ProductId product(deadline.target.key);
+  return fills_at_open(product) && !std::ranges::contains(open_products_, product);
+}
+
 bool AccountPair::waits_for_bar(const Deadline& deadline) const {
-  if (!is_entry_timeout(deadline)) return false;
+  if (!is_entry_timeout(deadline)) return waits_for_open(deadline);
   const ProductId product(deadline.target.key);
   if (!needs_bars(product)) return false;
   const std::optional<BarObserved>& bar = exchange_->market(product)->bar;

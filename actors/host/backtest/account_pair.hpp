@@ -75,6 +75,7 @@ class AccountPair {
   bool wants_opening();
   // The same for entries that wait for the opening price. retry_at_open() is called once all bars are open.
   bool has_entries_for_open() const { return !holds_prices_ && !awaiting_open_.empty(); }
+  bool has_entries_for_open(ProductId product) const { return awaiting_open_.contains(product); }
   void retry_at_open(ProductId product, Time now);
   bool fills_at_open(ProductId product) const;
   void open(const BarObserved& bar, const BarQuoted* quotes, Time now);
@@ -82,7 +83,10 @@ class AccountPair {
   void show(Message said, Time now);
 
   // Until see(), no entity is notified of the newest closes. The fills within a bar come before its close.
-  void hold_prices() { holds_prices_ = true; }
+  void hold_prices() {
+    holds_prices_ = true;
+    open_products_.clear();
+  }
   // Every product has a price that is newer than its last close, so the timers of this instant need no closes added.
   void trust_captured_prices(Time now) { trusted_at_ = now; }
   // New prices, all of one moment: whoever waits for them is told. Others need not be shown: the last bars are asked for.
@@ -163,6 +167,7 @@ class AccountPair {
   void bar_to_venue(const BarObserved& bar, const BarQuoted* quotes);
   const BarQuoted* quotes_of(const BarObserved& bar) const;
   const Deadline* first_deadline() const;
+  bool waits_for_open(const Deadline& deadline) const;
   bool waits_for_bar(const Deadline& deadline) const;
   void liquidate(Time at, Time now);
 
@@ -184,6 +189,7 @@ class AccountPair {
   std::optional<ActiveProducts> active_;
   std::vector<Opening> skipped_openings_;  // of idle products, until their bars close
   std::set<ProductId> awaiting_open_;
+  std::vector<ProductId> open_products_;  // whose bars have opened and not closed
   const SimulatedExchangeState* exchange_ = nullptr;
 
   std::unique_ptr<fast_path::FastPath> way_;             // while it is gone

@@ -1,6 +1,7 @@
 #include "actors/host/backtest/engine.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <stdexcept>
 
 #include "actors/rules/entry_obstacles.hpp"
@@ -88,13 +89,39 @@ bool Engine::take(const MarketChunk& chunk) {
     }
     if (!run_to(chunk, to)) return false;
     if (!spoken) return true;
+    const bool more_follow = (strategies_.size() > 1 || hooks_.scheduled.signals) && gather_signals(*spoken);
     bool stopped = false;
     strategies_.speak(*spoken, [&](StrategyIntent& intent) {
       stopped = stopped || hooks_.stop();
       if (!stopped) act_on(intent);
     });
     if (stopped) return false;
+    if (!gathering_.empty() && !more_follow) release_signals();
   }
+}
+
+// Returns whether scheduled signals follow those of the strategies.
+bool Engine::gather_signals(Time moment) {
+  SignalSenders senders = hooks_.scheduled.signals ? hooks_.scheduled.signals(moment) : SignalSenders();
+  const bool more_follow = !senders.empty();
+  strategies_.preview(moment, [&](const StrategyIntent& intent) { senders.emplace(intent.product, intent.strategy); });
+  await_signals(senders);
+  return more_follow;
+}
+
+void Engine::await_signals(const SignalSenders& senders) {
+  for (const auto& [first, second] : senders | std::views::keys | std::views::pairwise)
+    if (first == second && gathering_.insert(first).second) pair_.submit(SignalsAwaited{first, std::nullopt}, now_, "strategy");
+}
+
+// If an entry waits for the open, so do the other intents, which would fill there anyway.
+void Engine::release_signals() {
+  std::erase_if(gathering_, [this](ProductId product) {
+    if (pair_.has_entries_for_open(product)) return false;
+    const bool awaits_open = !opened_ && pair_.fills_at_open(product);
+    pair_.submit(SignalsAwaited{product, now_, awaits_open ? std::optional(now_) : std::nullopt}, now_, "strategy");
+    return true;
+  });
 }
 
 void Engine::open_for_command(const MarketChunk& chunk) {
@@ -205,6 +232,7 @@ bool Engine::open_bars(const MarketChunk& chunk, Time before) {
     opens_[bar.product] = quotes ? quotes->ask.open : bar.open + hooks_.broker_terms(bar.product).half_spread;
     pair_.retry_at_open(bar.product, now_);
   }
+  release_signals();
   return true;
 }
 

@@ -9,7 +9,8 @@
 //   5. the strategies are evaluated in their order, and each intent becomes a signal that is fully processed
 //   6. roles that trade contracts take their next steps
 //   7. scheduled inputs of this very time are taken, such as dividends, splits and signals from a file
-// For a same-open group, a plan's command and an entry that waits for its quote, step 1 begins at the bars' open (time_step.hpp).
+// If several sources signal in a product in steps 5 and 7, its batch forms after the last of them.
+// For a same-open group, a cross, a plan's command and an entry that waits for its quote, step 1 begins at the bars' open (time_step.hpp).
 // Bars that nothing waits for are skipped: the venue sees only bars of products with open orders, and the account only prices
 // that leave its entities' bounds. That changes no event of any entity, only which bars the venue's journal holds.
 //
@@ -42,10 +43,13 @@ struct ContractHooks {
   std::function<void(Time)> look;                   // then
 };
 
+using SignalSenders = std::set<std::pair<ProductId, SignalSourceId>>;
+
 // Inputs that are known before the run, in time order. One is taken only if a later bar follows it.
 struct ScheduledInputs {
   std::function<std::optional<Time>()> next;  // none after the last
   std::function<void(Time)> take;             // all that are due by then
+  std::function<SignalSenders(Time)> signals{};  // among those; may be empty
 };
 
 // A broker's terms for one product. Entries are then capped by their cash, at the price of the bar's open.
@@ -112,6 +116,9 @@ class Engine {
   // For a scheduled input: opens the next bars of the chunk that is being taken, so that its orders are sized and filled at
   // their opening prices. The caller must have current prices shown for all other products.
   void open_for_command(const MarketChunk& chunk);
+  // These two enclose the signals of one instant, so that those in the same product are netted.
+  void await_signals(const SignalSenders& senders);
+  void release_signals();
   // Takes the last sample, and records the last prices if they were withheld.
   void finish();
 
@@ -147,6 +154,7 @@ class Engine {
   void sample_at(Time at);
   void record_last_prices();
   void end_sampling_interval(const MarketChunk& chunk);
+  bool gather_signals(Time moment);
   void act_on(StrategyIntent& intent);
   void capture(const Message& input, std::vector<Message>& captured);
   QuoteCaptured quote_of(ProductId product) const;
@@ -179,6 +187,7 @@ class Engine {
   Time now_;
   bool opened_ = false;  // the next bars are open
   std::map<ProductId, Price> opens_;  // of these bars, if there are broker terms
+  std::set<ProductId> gathering_;     // whose netting books await signals
   Time next_sample_;
   bool to_sample_ = false;                                      // a bar came since the last sample
   Offset offset_ = 0;                                           // of the strategies' shard

@@ -68,6 +68,13 @@ class StrategySet {
       say(members_[words_[spoken_].member].intents[words_[spoken_].place]);
   }
 
+  // Calls look(const StrategyIntent&) for what speak() will say.
+  template <class Look>
+  void preview(Time moment, Look look) const {
+    for (std::size_t i = spoken_; i < words_.size() && words_[i].at == moment; ++i)
+      look(members_[words_[i].member].intents[words_[i].place]);
+  }
+
   const strategy::Closes& closes() const { return market_.closes(); }  // of the chunk
   std::size_t size() const { return members_.size(); }
   const Strategy& at(std::size_t index) const { return members_[index].strategy; }

@@ -1,8 +1,8 @@
 // The rules for the time between two bar closes, shared by a backtest (engine.hpp) and a node on a simulated venue.
 //
 // A simulated venue normally receives a bar at its close. A same-open group (a rotation whose entries fill at the same open as
-// its exits) needs it earlier. While such a group has pending entries, the bar is opened first. The venue then fills market
-// orders as they arrive, and the account sees only the opening prices.
+// its exits) needs it earlier, and so does a cross. While such a group has pending entries, or opposite intents wait for a mid,
+// the bar is opened first. The venue then fills market orders as they arrive, and the account sees only the opening prices.
 #pragma once
 
 #include <algorithm>
@@ -17,6 +17,14 @@ namespace tally::backtest {
 // because it would otherwise end the order before it could trade.
 inline bool is_entry_timeout(const Deadline& deadline) {
   return deadline.target.kind == EntityKind::netting_book && deadline.name.starts_with("patience:");
+}
+
+inline bool fills_at_open(FillModel fills) { return fills != FillModel::same_close && fills != FillModel::next_close; }
+
+// Whether the deadline captures the mid for a cross. If orders fill at the open, it is deferred until its product's next bar is
+// open, so that the cross has the price at which each side would trade alone.
+inline bool is_mid_check(const Deadline& deadline) {
+  return deadline.target.kind == EntityKind::netting_book && deadline.name.starts_with("mid:");
 }
 
 // The time at which to open bars that close together. It is just after their start, so that a stock split at the start comes

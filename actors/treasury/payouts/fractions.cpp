@@ -9,6 +9,7 @@
 #include "actors/treasury/payouts/leavers.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/valuation.hpp"
+#include "market/market_data/market_hours.hpp"
 
 namespace tally {
 namespace {
@@ -133,8 +134,19 @@ class FractionSale {
   std::vector<FactHolder> opposite_;
 };
 
+bool lacks_session_price(const HeldMarket& market, Time now) {
+  return !market.ended && !is_of_open_session(market.priced_at, market.closure, now);
+}
+
+// Deadlines with the same time are merged.
+void await_session_price(const HeldMarket& market, TreasuryDraft& draft) {
+  constexpr std::int64_t poll_ns = 10 * ns_per_s;
+  draft.set_deadline(std::string(fraction_deadline_prefix).append(market.terms.product.text()),
+                     std::max(market.closure.opens_at, Time{(draft.now().ns / poll_ns + 1) * poll_ns}));
+}
+
 bool has_crossing_price(const TreasuryState& state, const HeldMarket& market, Time now) {
-  return market.price && !market.ended && !is_mark_stale(state, market.terms.product, now);
+  return market.price && !market.ended && !lacks_session_price(market, now) && !is_mark_stale(state, market.terms.product, now);
 }
 
 // Books the changes at the mark, with `counterparty` on their other side.
@@ -185,27 +197,69 @@ bool holds_unsellable_position(const TreasuryState& state, const SubscriptionBoo
   return stake_of(state, book).position != Quantity{} && !can_be_sold(state, book);
 }
 
+bool fraction_awaits_open(const TreasuryState& state, const SubscriptionBook& book, Time now) {
+  return holds_unsellable_position(state, book) && lacks_session_price(state.markets.at(book.product), now);
+}
+
+// Holds the payout if one of these subscriptions' fractions could be settled but for its price.
+bool hold_until_open(const TreasuryState& state, const OpenPayout& payout, const std::vector<SubscriptionId>& sellers,
+                     bool may_sell_others, TreasuryDraft& draft) {
+  const PayoutRequested& request = payout.request;
+  for (const SubscriptionId subscription : sellers) {
+    const SubscriptionBook& book = state.book_of(subscription);
+    const FactHolder seller{request.investor, subscription, stake_of(state, book).position};
+    if (!fraction_awaits_open(state, book, draft.now()) || FractionSale(state, seller).changes(may_sell_others).empty()) continue;
+    await_session_price(state.markets.at(book.product), draft);
+    if (payout.hold != Code::MARKET_CLOSED)
+      draft(PayoutHeld{request.key, request.investor, Code::MARKET_CLOSED, "a fraction of a lot waits for the market to open",
+                       PayoutHoldAction::wait});
+    return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 // `state` may be the draft's own, which each settlement updates in place.
-void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& payout, TreasuryDraft& draft) {
+bool settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& payout, TreasuryDraft& draft) {
   const PayoutRequested& request = payout.request;
   const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
   const auto leaver = state.leavers.find(request.investor);
   const bool closes = leaver != state.leavers.end() && !leaver->second;
-  if (!request.immediate || request.deniable) return;
+  if (!request.immediate || request.deniable) return true;
   std::vector<SubscriptionId> sellers;
   for (const SubscriptionId subscription : account.subscriptions) {
     const SubscriptionBook& book = state.book_of(subscription);
-    if (!closes && can_be_sold(state, book)) return;
+    if (!closes && can_be_sold(state, book)) return true;
     const bool raises_cash = stake_of(state, book).position > Quantity{};
     if (holds_unsellable_position(state, book) && (closes || raises_cash)) sellers.push_back(subscription);
   }
   const bool is_operators = !is_supplementary_payout(request.key) && (closes || request.key != account.own_withdrawal);
   Money missing = request.amount - payable_to_leaver(state, state.account_index.at(request.investor), {}), settled;
+  if ((closes || missing > Money{}) && hold_until_open(state, payout, sellers, is_operators, draft)) return false;
   for (const SubscriptionId subscription : sellers)
     if (closes || settled < missing) settled += settle_fraction(request.investor, subscription, is_operators, draft);
   if (closes && settled == Money{}) pool_cash_fractions(state, request.investor, draft);
+  return true;
+}
+
+bool has_waiting_fraction(const TreasuryState& state, InvestorId investor, Time now) {
+  return std::ranges::any_of(state.accounts[state.account_index.at(investor)].subscriptions, [&](SubscriptionId subscription) {
+    const SubscriptionBook& book = state.book_of(subscription);
+    return book.is_retired && fraction_awaits_open(state, book, now);
+  });
+}
+
+// A part that the rebalance drops may not be retired yet.
+void await_open_for_rebalances(TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  std::set<ProductId> products;
+  for (const auto& [number, rebalance] : state.plans.rebalances)
+    for (const InvestorId investor : rebalance.investors)
+      for (const SubscriptionId subscription : state.accounts[state.account_index.at(investor)].subscriptions)
+        if (const SubscriptionBook& book = state.book_of(subscription); fraction_awaits_open(state, book, draft.now()))
+          products.insert(book.product);
+  for (const ProductId product : products) await_session_price(state.markets.at(product), draft);
 }
 
 bool settle_dropped_fractions(const std::vector<InvestorId>& investors, TreasuryDraft& draft) {

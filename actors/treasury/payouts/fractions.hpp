@@ -9,6 +9,7 @@
 //
 // Invariants
 // - Fractions move at the mark and without a cost, so nobody's equity changes. The seller bears the cost of the order.
+// - They move only in an open market, at a mark from after its open. A payout or a rebalance waits for that.
 // - The account's position and cash at the broker do not change.
 #pragma once
 
@@ -16,8 +17,17 @@
 
 namespace tally {
 
-// For a closing, or for a withdrawal that has sold everything else. The investor then sells and releases the result.
-void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& payout, TreasuryDraft& draft);
+// Followed by a product. A live node fetches its quote when such a deadline is set.
+inline constexpr std::string_view fraction_deadline_prefix = "fractions:";
+
+// For a closing, or for a withdrawal that has sold everything else. The investor then sells and releases the result. Returns
+// false if the payout must wait for a market to open.
+bool settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& payout, TreasuryDraft& draft);
+
+// Whether a part that a rebalance has closed holds a fraction that waits for its market to open.
+bool has_waiting_fraction(const TreasuryState& state, InvestorId investor, Time now);
+// Sets the deadlines that end such waits.
+void await_open_for_rebalances(TreasuryDraft& draft);
 
 // For the parts that a rebalance has closed. Returns whether any position has moved, so that the sales must be repeated.
 bool settle_dropped_fractions(const std::vector<InvestorId>& investors, TreasuryDraft& draft);

@@ -15,6 +15,7 @@
 #include "actors/treasury/facts/fact_booking.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/protection/instructions.hpp"
+#include "actors/treasury/payouts/fractions.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/interest/postings.hpp"
@@ -268,6 +269,8 @@ void Treasury::decide(const State& state, const DeadlineReached& reached, const 
     handle_fact_deadline(state, reached, draft);
   else if (reached.name.starts_with(treasury_deadline::expiry) || reached.name.starts_with(treasury_deadline::warning))
     handle_contract_deadline(state, reached, draft);
+  else if (reached.name.starts_with(fraction_deadline_prefix))
+    await_open_for_rebalances(draft);
   else
     handle_payout_deadline(reached.name, draft);
   draft.review();

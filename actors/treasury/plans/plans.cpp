@@ -13,6 +13,7 @@
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fees/delayed_fees.hpp"
 #include "actors/treasury/display_text.hpp"
+#include "actors/treasury/payouts/fractions.hpp"
 #include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/bookings/reversal.hpp"
 #include "actors/rules/wording.hpp"
@@ -349,6 +350,7 @@ void Treasury::decide(const State& state, const RebalanceInvestors& command, con
   first.digest = content_digest(command);
   draft(std::move(first));
   await_market_for_moves(draft);
+  await_open_for_rebalances(draft);
 }
 
 // A plan that waits for its approval can have the setting already.

@@ -107,7 +107,9 @@ std::vector<InvestorId> investors_ready_in(const TreasuryState& state, const Ope
     return investors;
   const auto is_selling = [&](SubscriptionId subscription) { return state.book_of(subscription).rebalance != 0; };
   std::ranges::copy_if(rebalance.investors, std::back_inserter(investors), [&](InvestorId investor) {
-    return !state.payouts.contains(investor) &&
+    const bool awaits_open = rebalance.next == InvestmentStep::purchase && !rebalance.collects_fees() &&
+                             now - rebalance.at < rebalance_timeout_ns && has_waiting_fraction(state, investor, now);
+    return !state.payouts.contains(investor) && !awaits_open &&
            (rebalance.open_sales == 0 ||
             std::ranges::none_of(state.accounts[state.account_index.at(investor)].subscriptions, is_selling));
   });

@@ -89,7 +89,6 @@ std::vector<std::string> InputChecks::warnings() const {
   if (large_lot_) all.push_back(*large_lot_);
   for (const SignalFileSource& file : config_.signal_files)
     if (auto warning = missing_stop_warning(config_, file)) all.push_back(std::move(*warning));
-  if (auto warning = netting_window_warning(config_)) all.push_back(std::move(*warning));
   return all;
 }
 

@@ -89,17 +89,6 @@ std::vector<std::string> stranded_member_warnings(const Config& config, const Re
   return warnings;
 }
 
-std::optional<std::string> netting_window_warning(const Config& config) {
-  std::map<ProductId, SignalSourceId> first_source;
-  for (const AddSubscription& add : config.subscriptions)
-    if (first_source.try_emplace(add.product, add.source).first->second != add.source &&
-        config.product(add.product)->netting_window_ms == 0)
-      return "Several signal sources trade " + std::string(add.product.text()) +
-             " without a netting window. If they signal at the same close, the second waits for the first one's fill, and " +
-             "trades a bar late or is denied. Set 'netting: {windowMs: 1}' to net them in one order.";
-  return std::nullopt;
-}
-
 std::vector<std::string> signal_file_warnings(const Config& config, Time began, Time end) {
   std::vector<std::string> warnings;
   for (const SignalFileSource& source : config.signal_files)

@@ -19,9 +19,6 @@ std::optional<std::string> stale_settlement_warning(const PositionsSettled& sett
 std::vector<std::string> stranded_contract_warnings(const Config& config, const Recorder& record, const Recorder::BarOf& last_bar,
                                                     Time end);
 
-// A warning if several signal sources trade a product that has no netting window.
-std::optional<std::string> netting_window_warning(const Config& config);
-
 // States that signal files were not checked for look-ahead bias, and counts the signals that could have no effect.
 std::vector<std::string> signal_file_warnings(const Config& config, Time began, Time end);
 

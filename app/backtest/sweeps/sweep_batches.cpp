@@ -46,7 +46,8 @@ std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs, c
   std::erase_if(inputs, [](const Input& input) { return input.what == "configuration"; });  // it has this machine's paths
   const std::string extra = statistic.empty() || is_in_every_trial(statistic) ? "" : ' ' + statistic;
   // The oldest version that computes the same results. Raise it when they change, so that older batches no longer merge.
-  const std::string results_version = config.plans.empty() ? "0.1.0" : "0.5.1";
+  const std::string results_version =
+      config.plans.empty() && config.strategies.size() + config.signal_files.size() < 2 ? "0.1.0" : "0.6.0";
   return results_version + ' ' + run_id_of(config, inputs) + extra;
 }
 

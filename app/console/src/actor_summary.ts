@@ -137,7 +137,7 @@ function signal({ mark, subscribers, directions, retries }: SignalState): Summar
 type Lane = { waiting: object[] };
 type BookState = { position: string; drift: string; mark: string; shared: Lane; withdrawals: Lane; open: Record<string, string>[] };
 
-const batch_waits: Record<string, string> = { judging: 'The risk check of', waiting_for_mid: 'A mid price for' };
+const batch_waits: Record<string, string> = { judging: 'The risk check of' };
 
 const netting_book = (state: BookState): Summary => ({
   figures: {

@@ -12,6 +12,11 @@ namespace tally {
 
 inline bool is_closed(const MarketClosure& closure, Time now) { return closure.closed_at <= now && now < closure.opens_at; }
 
+// Whether a price is of the present session. After a closure, nobody can trade at an earlier one, however little it has aged.
+inline bool is_of_open_session(Time priced_at, const MarketClosure& closure, Time now) {
+  return closure == MarketClosure{} || now < closure.closed_at || (closure.opens_at < priced_at && closure.opens_at <= now);
+}
+
 // Returns the nanoseconds between `from` and `to` during which the market was open.
 inline std::int64_t open_time_between(Time from, Time to, const MarketClosure& closure) {
   const Time first = std::max(from, closure.closed_at), last = std::min(to, closure.opens_at);

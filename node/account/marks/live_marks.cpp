@@ -12,6 +12,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
+#include "actors/treasury/payouts/fractions.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "actors/rules/venue_operator.hpp"
 #include "messages/codes.hpp"
@@ -185,6 +186,8 @@ void LiveMarks::on_event(const Message& event) {
   if (const auto* set = get_if<DeadlineSet>(&event)) {
     if (set->target.kind == EntityKind::netting_book && set->name.starts_with("mid:"))
       quotes_.refresh({ProductId(set->target.key)}, PriceNeed::cross);
+    if (set->target.kind == EntityKind::treasury && set->name.starts_with(fraction_deadline_prefix))
+      quotes_.refresh({ProductId(set->name.substr(fraction_deadline_prefix.size()))}, PriceNeed::cross);
     if (set->target.kind != EntityKind::risk_authority) return;
     if (const ProductId jumped = product_of_price_check(set->name); !jumped.empty())
       quotes_.refresh({jumped}, PriceNeed::immediate);

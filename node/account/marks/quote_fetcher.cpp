@@ -77,13 +77,9 @@ bool QuoteFetcher::is_stale(ProductId product, PriceNeed need) const {
   if (need == PriceNeed::entry_size_cap)
     return entry_quotes_.needs_request(product, ports_.market.closures(product), ports_.now());
   const auto mark = ports_.market.mark(product);
-  if (!mark || need == PriceNeed::immediate) return true;
+  if (!mark || need == PriceNeed::immediate || need == PriceNeed::cross) return true;
   const Time now = ports_.now();
   const MarketClosure closure = last_closure(product);
-  if (need == PriceNeed::cross) {
-    const auto top = ports_.market.top(product);
-    return !top || open_time_between(top->at, now, closure) / ns_per_ms >= defined->second->mid_age_ms_max;
-  }
   if (need == PriceNeed::valuation)
     return open_time_between(mark->at, now, is_closed(closure, now) ? closure : MarketClosure{}) > valuation_age_ns_max;
   if (need == PriceNeed::watch && open_time_between(mark->at, now, closure) > watch_age_ns_max) return true;

@@ -21,7 +21,7 @@ namespace tally {
 // The purpose of a quote, which determines the maximum age of the price.
 enum class PriceNeed : std::uint8_t {
   entry,           // the risk limit on mark age, counting only market hours
-  cross,           // the netting book's limit for the mid price
+  cross,           // a new quote, at most once a second, because an internal cross waits for it
   valuation,       // two minutes, or the last close while the market is closed
   display,         // same age as `entry`. Like `valuation`, it triggers no loss limit, because viewing must not cause a trade
   watch,           // renewed before it becomes stale, for a product without bars

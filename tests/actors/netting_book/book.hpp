@@ -120,6 +120,16 @@ class Book {
     return lines;
   }
 
+  // Reaches each deadline of the wait for a mid, and returns the decisions at the last one.
+  Lines wait_out_mid() {
+    Lines last;
+    while (const std::optional<Time> at = state().mid_wait.check_at) {
+      now = std::max(now, *at);
+      last = give({reached(mid_deadline(state().shared.formed + 1))});
+    }
+    return last;
+  }
+
   // Of a book that was stopped when the entry came.
   Lines give_late(std::vector<Message> inputs, std::int64_t waited_ms) {
     Lines lines;

@@ -138,7 +138,7 @@ TEST_CASE("Over random histories nothing is created, lost or left hanging", "[hi
   CHECK(fills > 1'000'000 / seed_rotation::shares());
   for (const char* what : {"NettingBatchFormed", "InternalNettingSettled", "NetOrderRequested", "CancelRequested", "FillSplit",
                            "IntentsReturned", "DeadlineSet", "AlertTriggered", "FILLED", "CANCELLED", "ORDER_REJECTED",
-                           "ORDER_CANCELED", "ORDER_EXPIRED", "MID_UNAVAILABLE", "BELOW_MIN_LOT"}) {
+                           "ORDER_CANCELED", "ORDER_EXPIRED", "BELOW_MIN_LOT"}) {
     INFO(what);
     CHECK(decided[what] > 100 / seed_rotation::shares());
   }

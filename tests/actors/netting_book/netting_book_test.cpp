@@ -219,9 +219,8 @@ TEST_CASE("Without a mid, an exit may exceed the broker's net position, but only
   book.give({drift("-0.5")});
   book.wait_ms(10'000);
   book.give({book.wish("a", "-10", "0", 2), book.wish("c", "4", "0", 2)});
-  book.give({book.approved(3)});
-  book.wait_ms(4'000);
-  CHECK(book.give({book.reached("mid:BTC-USD#3")}) == Lines{"alert MID_UNAVAILABLE BTC-USD#3", "ordered BTC-USD#3 sell 9"});
+  book.wait_out_mid();
+  CHECK(book.give({book.approved(3)}) == Lines{"ordered BTC-USD#3 sell 9"});
   CHECK(book.give({book.fill(3, Side::sell, "9")}) ==
         Lines{"split BTC-USD#3 -9 a=-9", "returned BTC-USD#3 DRIFT_OPEN a#2=-1", "formed BTC-USD#4 c#2:4/0"});
   CHECK(book.give({book.approved(4)}) == Lines{"ordered BTC-USD#4 buy 4"});
@@ -229,8 +228,7 @@ TEST_CASE("Without a mid, an exit may exceed the broker's net position, but only
   CHECK(book.state().position + book.state().drift == qty("0.5"));  // the broker is not short after both exits
 }
 
-// Known fault: held_back() counts the three held lots twice, so the book sells 7. Remove the tag when that is corrected.
-TEST_CASE("An exit does not exceed the broker's position if whole lots and a fraction are missing", "[!shouldfail]") {
+TEST_CASE("An exit does not exceed the broker's position if whole lots and a fraction are missing") {
   Book book = Book::ready();
   hold(book, "a", "10", 1);
   book.give({drift("-3.5")});
@@ -262,97 +260,6 @@ TEST_CASE("An approval that does not cover the batch is a broken law") {
   RiskApproved small = book.approved(1);
   small.buy = qty("4");
   CHECK_THROWS_AS(book.give({small}), LawBroken);
-}
-
-TEST_CASE("An unusable mid makes a two-sided batch wait") {
-  struct Example {
-    const char* why;
-    BookState state;
-    const char* mid;
-    std::int64_t age_ms;
-  };
-  const Example examples[] = {{"locked", BookState::locked, "100", 0},       {"crossed", BookState::crossed, "100", 0},
-                              {"one-sided", BookState::one_sided, "100", 0}, {"missing", BookState::missing, "100", 0},
-                              {"zero", BookState::two_sided, "0", 0},        {"stale", BookState::two_sided, "100", 5'001}};
-  for (const Example& example : examples) {
-    INFO(example.why);
-    Book book;
-    book.define({});
-    book.give({book.mid(example.mid, example.state)});
-    book.wait_ms(example.age_ms);
-    book.give({book.wish("a", "0", "5"), book.wish("b", "0", "-3")});
-    CHECK(book.give({book.approved(1)}) == Lines{"deadline mid:BTC-USD#1 in 0"});
-    // A question is asked at once, then every quarter of the wait.
-    CHECK(book.give({book.reached("mid:BTC-USD#1")}) == Lines{"deadline mid:BTC-USD#1 in 1000"});
-    book.wait_ms(1'000);
-    CHECK(book.give({book.mid("101"), book.reached("mid:BTC-USD#1")}) ==
-          Lines{"crossed BTC-USD#1 3 at 101 a=3 b=-3", "ordered BTC-USD#1 buy 2"});
-  }
-}
-
-TEST_CASE("A usable mid of exactly the greatest age is used") {
-  Book book = Book::ready();
-  book.wait_ms(5'000);
-  book.give({book.wish("a", "0", "5"), book.wish("b", "0", "-5")});
-  CHECK(book.give({book.approved(1)}) == Lines{"crossed BTC-USD#1 5 at 100 a=5 b=-5"});
-}
-
-TEST_CASE("A waiting batch takes any usable mid that comes by, and the next batch forms in the same step") {
-  Book book;
-  book.define({});
-  book.give({book.wish("a", "0", "5"), book.wish("b", "0", "-5")});
-  book.give({book.approved(1)});
-  book.give({book.wish("c", "0", "2")});
-  CHECK(book.give({book.mid("99")}) == Lines{"crossed BTC-USD#1 5 at 99 a=5 b=-5", "formed BTC-USD#2 c#1:0/2"});
-}
-
-TEST_CASE("Without a mid until the wait is over, openings are given back and one side's closings go to market") {
-  Book book;
-  book.define({});
-  const auto expire = [&] {
-    book.give({book.approved(1)});
-    book.give({book.reached("mid:BTC-USD#1")});
-    book.wait_ms(4'000);
-    return book.give({book.reached("mid:BTC-USD#1")});
-  };
-
-  SECTION("the side that closes more goes first, the other joins the next batch") {
-    book.give({book.wish("a", "4", "2"), book.wish("b", "0", "3"), book.wish("c", "-6", "-1"), book.wish("d", "-1", "0")});
-    CHECK(expire() == Lines{"alert MID_UNAVAILABLE BTC-USD#1", "returned BTC-USD#1 MID_UNAVAILABLE a#1=2 b#1=3 c#1=-1",
-                            "ordered BTC-USD#1 sell 7"});
-    // a's closing waits; nobody orders against our own order.
-    CHECK(book.give({book.wish("e", "0", "1")}) == Lines{});
-    CHECK(book.give({book.fill(1, Side::sell, "7")}) ==
-          Lines{"split BTC-USD#1 -7 c=-6 d=-1", "formed BTC-USD#2 a#1:4/0 e#1:0/1"});
-    CHECK(book.give({book.approved(2)}) == Lines{"ordered BTC-USD#2 buy 5"});
-    CHECK(book.give({book.fill(2, Side::buy, "5")}) == Lines{"split BTC-USD#2 5 a=4 e=1"});
-  }
-  SECTION("where both close the same, the sellers go first") {
-    book.give({book.wish("a", "4", "0"), book.wish("b", "-4", "0")});
-    CHECK(expire() == Lines{"alert MID_UNAVAILABLE BTC-USD#1", "ordered BTC-USD#1 sell 4"});
-  }
-  SECTION("where nothing closes, all is given back and the next batch forms") {
-    book.give({book.wish("a", "0", "4"), book.wish("b", "0", "-4")});
-    book.give({book.wish("c", "0", "1")});
-    CHECK(expire() == Lines{"alert MID_UNAVAILABLE BTC-USD#1", "returned BTC-USD#1 MID_UNAVAILABLE a#1=4 b#1=-4",
-                            "formed BTC-USD#2 c#1:0/1"});
-  }
-  SECTION("a wish that closes and opens on the side that is left closes only") {
-    book.give({book.wish("a", "2", "3"), book.wish("b", "0", "-4")});
-    CHECK(expire() == Lines{"alert MID_UNAVAILABLE BTC-USD#1", "returned BTC-USD#1 MID_UNAVAILABLE a#1=3 b#1=-4",
-                            "ordered BTC-USD#1 buy 2"});
-    CHECK(book.give({book.fill(1, Side::buy, "2")}) == Lines{"split BTC-USD#1 2 a=2"});
-  }
-}
-
-TEST_CASE("Without a mid, a wish whose closing part is below a lot is given back whole") {
-  Book book;
-  book.define({.mid_wait_ms = 0});
-  book.give({book.wish("a", "0.5", "2.5"), book.wish("b", "-1", "0")});
-  book.give({book.approved(1)});
-  const Lines lines = book.give({book.reached("mid:BTC-USD#1")});
-  CHECK(lines == Lines{"alert MID_UNAVAILABLE BTC-USD#1", "returned BTC-USD#1 MID_UNAVAILABLE a#1=3",
-                       "ordered BTC-USD#1 sell 1"});
 }
 
 TEST_CASE("A wish that no batch has yet is given back at once when it is cancelled") {

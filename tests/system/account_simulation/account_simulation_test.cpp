@@ -211,6 +211,15 @@ TEST_CASE("Nobody lends without being asked, in random histories of a whole acco
                     [](const CheckReached& check_reached, std::uint64_t) { check_reached({"SHORTFALL_UNCOVERED"}, 5); });
 }
 
+TEST_CASE("Overnight gaps cost no investor another's loss, in random histories of a whole account", "[histories]") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 6);
+  range.scenario = night_scenario_of;
+  run_with_coverage(range, "Overnight gaps*", seeds_for_coverage / 6, [](const CheckReached& check_reached, std::uint64_t) {
+    check_reached({"cross after an overnight gap"}, 10);
+    check_reached({"MID_UNAVAILABLE"}, 1);
+  });
+}
+
 TEST_CASE("A broken invariant holds payouts until it is accepted, in random histories of a whole account", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = findings_scenario_of;

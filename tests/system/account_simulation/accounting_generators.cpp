@@ -188,7 +188,9 @@ void exit_with_stops_in_closed_market(AccountingWorld& world, SignalSourceId sou
   for (const ProductId id : products) {
     const ProductDefined& product = accounting_universe().definition(id);
     world.command(InstrumentReported{id, universe().account, product.lot, product.tick, {}, {}, {}, true, "", world.now()});
-    world.submit(MarketHoursReported{id, {world.now(), world.now() + ns_per_s}, world.now()});
+    const MarketClosure closure{world.now(), world.now() + ns_per_s};
+    world.submit(MarketHoursReported{id, closure, world.now()});
+    world.market().close(id, closure);
     world.command(SendSignal{world.next_key(), source, id, {}, {}});
     world.deliver_reports();
     world.log().coverage.count("exit past a stop in a closed market");

@@ -166,6 +166,7 @@ void AccountingWorld::publish_price(ProductId product, Price price) {
   if (price != broker_.price(product)) log_.note("price", product, price);
   broker_.set_price(product, price);
   oracle_.record_price(product, price, now_);
+  market_.offer(product, price, now_);
   node_.publish_price(product, price, BookState::two_sided);
   check_new_entries();
 }
@@ -283,6 +284,7 @@ bool AccountingWorld::check_new_entries() {
       fees_.on_event(event.body);
       plans_.on_event(event.body);
       oracle_.on_event(event.body, entry->at);
+      market_.check(event.body, entry->at, log_);
       accruals_.on_event(event.body, entry->at);
       prices_.on_event(event.body);
       dust_.on_event(event.body);

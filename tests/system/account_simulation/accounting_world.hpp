@@ -10,6 +10,7 @@
 #include "tests/system/account_simulation/halt_checks.hpp"
 #include "tests/system/account_simulation/history_log.hpp"
 #include "tests/system/account_simulation/hold_bounds.hpp"
+#include "tests/system/account_simulation/market_record.hpp"
 #include "tests/system/account_simulation/plan_checks.hpp"
 #include "tests/system/account_simulation/simulated_node.hpp"
 
@@ -59,6 +60,7 @@ class AccountingWorld {
   FeeChecks& fees() { return fees_; }
   HistoryLog& log() { return log_; }
   const PlanChecks& plans() const { return plans_; }
+  MarketRecord& market() { return market_; }
   SimulatedNode& node() { return node_; }
   const Transfer* newest_manual_transfer() const;  // null if there is none
   const std::map<std::uint64_t, Transfer>& transfers() const { return transfers_; }
@@ -90,6 +92,7 @@ class AccountingWorld {
   Time now_ = accounting_start;
   Random random_{0};
   AccountingBroker broker_;
+  MarketRecord market_;
   SimulatedNode node_;
   AccountingOracle oracle_;
   AccrualOracle accruals_{broker_, accrues()};

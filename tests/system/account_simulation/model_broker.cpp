@@ -20,7 +20,7 @@ void Balances::add(ProductId product, Quantity quantity, Money amount) {
 
 ModelBroker::ModelBroker(const Scenario& scenario, Time& clock) : scenario_(scenario), clock_(clock) {
   for (std::size_t i = 0; i < universe().products.size(); ++i)
-    prices_[universe().products[i].product] = universe().first_prices[i];
+    set_price(universe().products[i].product, universe().first_prices[i]);
 }
 
 Time ModelBroker::next_timestamp() {
@@ -127,7 +127,7 @@ std::optional<Price> ModelBroker::trade_price(const BrokerOrder& order, Random& 
 void ModelBroker::fill(const ClientOrderId& id, Quantity quantity, Random& random) {
   BrokerOrder& order = orders_.at(id);
   const std::optional<Price> fill_price = trade_price(order, random);
-  if (!fill_price) return;
+  if (!fill_price || !market_.is_open(order.command.batch.product, clock_)) return;
   const ProductId product = order.command.batch.product;
   const bool buys = order.command.side == Side::buy;
   const Money value = market_value(product, *fill_price, quantity);

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "tests/system/account_simulation/market_record.hpp"
 #include "tests/system/account_simulation/scenario.hpp"
 
 namespace tally::account_simulation {
@@ -66,7 +67,9 @@ class ModelBroker {
 
   // ---- the market
   Price price(ProductId product) const { return prices_.at(product); }
-  void set_price(ProductId product, Price price) { prices_[product] = price; }
+  void set_price(ProductId product, Price price) { market_.offer(product, prices_[product] = price, clock_); }
+  void close_market(ProductId product, const MarketClosure& closure) { market_.close(product, closure); }  // orders are queued
+  const MarketRecord& market() const { return market_; }
   bool is_within_stop_band(ProductId product, Price level) const;
   void remove_stop_band() { stop_band_percent_ = 0; }
 
@@ -149,6 +152,7 @@ class ModelBroker {
   Time& clock_;
   std::int64_t stop_band_percent_ = scenario_.stop_band_percent;
   std::map<ProductId, Price> prices_;
+  MarketRecord market_;
   Balances balances_;
   Balances reported_;
   std::vector<BalanceChange> changes_;

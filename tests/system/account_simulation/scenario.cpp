@@ -94,6 +94,13 @@ Scenario close_out_scenario_of(std::uint64_t seed) {
   return scenario;
 }
 
+Scenario night_scenario_of(std::uint64_t seed) {
+  Scenario scenario = scenario_of(seed);
+  const auto night = std::ranges::find(generators(), std::string_view("night"), &Generator::name) - generators().begin();
+  for (std::size_t i = 12; i < scenario.steps.size(); i += 12) scenario.steps[i].generator = static_cast<std::size_t>(night);
+  return scenario;
+}
+
 Scenario findings_scenario_of(std::uint64_t seed) {
   const auto index_of = [](std::string_view name) {
     return static_cast<std::size_t>(std::ranges::find(generators(), name, &Generator::name) - generators().begin());

@@ -45,6 +45,8 @@ struct Scenario {
 Scenario scenario_of(std::uint64_t seed);
 // Like scenario_of(), but at a margin broker, with the close-out enabled and more price gaps.
 Scenario close_out_scenario_of(std::uint64_t seed);
+// Like scenario_of(), but markets close, and open after a gap.
+Scenario night_scenario_of(std::uint64_t seed);
 // Like scenario_of(), but at a margin broker, where only a guarantor allows shorts and leverage.
 Scenario cover_scenario_of(std::uint64_t seed);
 // Like scenario_of(), but the host reports broken invariants instead of failures. The last step accepts them.

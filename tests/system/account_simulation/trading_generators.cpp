@@ -31,6 +31,14 @@ void send_signal(World& world, Random& random) {
   world.command(signal);
 }
 
+void signal_in_opposite_directions(World& world, ProductId product, Random& random) {
+  Direction direction{static_cast<std::int8_t>(random.chance(50) ? 1 : -1)};
+  for (const SignalSourceId source : universe().sources) {
+    world.command(SendSignal{world.next_key(), source, product, direction, some_stop_ratio(random)});
+    direction.value = static_cast<std::int8_t>(-direction.value);
+  }
+}
+
 // Two sources disagree within one netting window.
 void send_opposite_signals(World& world, Random& random) {
   ProductId product = some_product(world, random);
@@ -40,11 +48,35 @@ void send_opposite_signals(World& world, Random& random) {
       if (a.product == b.product && a.source != b.source && universe().definition(a.product).netting_window_ms > 0)
         product = a.product;
   refresh_price(world, product);
-  Direction direction{static_cast<std::int8_t>(random.chance(50) ? 1 : -1)};
-  for (const SignalSourceId source : universe().sources) {
-    world.command(SendSignal{world.next_key(), source, product, direction, some_stop_ratio(random)});
-    direction.value = static_cast<std::int8_t>(-direction.value);
-  }
+  signal_in_opposite_directions(world, product, random);
+}
+
+// The market closes, and opens at another price. The sources disagree at night, or after the open but before the first quote.
+void pass_night(World& world, Random& random) {
+  ProductId product = some_product(world, random);
+  const auto& all = world.oracle().subscriptions();
+  for (const auto& [first, a] : all)
+    for (const auto& [second, b] : all)
+      if (a.product == b.product && a.source != b.source && random.chance(50)) product = a.product;
+  const auto disagree = [&] {
+    world.report(SignalsAwaited{product, world.now() + ns_per_s});
+    signal_in_opposite_directions(world, product, random);
+    if (random.chance(90)) world.report(SignalsAwaited{product, world.now()});  // or else the strategies have failed
+  };
+  refresh_price(world, product);
+  const MarketClosure night{world.now(), world.now() + (2 + random.below(60)) * ns_per_s};
+  world.report(MarketHoursReported{product, night, world.now()});
+  world.broker().close_market(product, night);
+  world.broker().set_price(product, scaled_price(world, product, 900 + random.below(200)));
+  const bool signals_at_night = random.chance(50);
+  if (signals_at_night) disagree();
+  if (random.chance(50)) world.let_broker_catch_up();
+  if (random.chance(20)) world.restart(true);
+  world.advance(night.opens_at - world.now());
+  if (!signals_at_night) disagree();
+  world.advance(random.below(random.chance(80) ? ns_per_s : 10 * ns_per_s));
+  refresh_price(world, product);
+  world.advance(ns_per_s);
 }
 
 ChangeSubscription move_to(World& world, SubscriptionId subscription, ProductId product) {
@@ -141,6 +173,7 @@ std::vector<Generator> trading_generators() {
       {"price jump", 1, Usage::sometimes, {}, jump_price<false>},
       {"stock split", 1, Usage::off_book, {}, jump_price<true>},
       {"time passes", 5, Usage::always, {}, pass_time},
+      {"night", 0, Usage::sometimes, {"SendSignal"}, pass_night},
   };
 }
 

@@ -340,6 +340,7 @@ void World::on_event(const Message& event, Time at) {
     violate("no entity fails by itself", text_of(stopped->entity), stopped->cause);
   plans_.on_event(event);
   oracle_.on_event(event, at);
+  broker_.market().check(event, at, log_);
   if (const auto* transfer = get_if<InvestorLedgerUpdated>(&event)) broker_.transfer(transfer->amount);
   if (const auto* completed = get_if<ReconciliationCompleted>(&event); completed && completed->cash)
     broker_.mark_verified(change_count_by_query_.at(completed->request));

@@ -99,7 +99,6 @@ class SignalFiles(BacktestTest):
 
 class Groups(BacktestTest):
     def test_two_investors_enter_at_the_same_open(self):
-        """Groups get a netting window by themselves. Subscriptions to two sources need the key, and get a warning without it."""
         self.prices("x.csv", [100] * 6)
         self.write("signals.csv", f"date,direction\n{DAYS[1]},1\n")
         base = ("backtest: t\ntimeframe: 1d\nproducts: [{product: X, tick: 0.01, lot: 1}]\nbars: [{product: X, file: x.csv}]\n"
@@ -109,13 +108,12 @@ class Groups(BacktestTest):
             f"  - {{group: {n}, investor: {n}, source: a, capital: 1000, slots: 1, {TERMS}}}\n" for n in "ab")
         subscriptions = "subscriptions:\n" + "".join(
             f"  - {{subscription: {n}, investor: {n}, source: {n}, product: X, capital: 1000, {TERMS}}}\n" for n in "ab")
-        for more, together in [(groups, True), (subscriptions + "netting: {windowMs: 1}\n", True), (subscriptions, False)]:
+        for more in (groups, subscriptions):
             with self.subTest(more=more):
                 self.write("run.yaml", base + more)
-                result = self.backtest()
+                self.backtest()
                 bought = sum(Decimal(row["qty"]) for row in self.rows("trades.csv") if row["ts_utc"][:10] == DAYS[2])
-                self.assertEqual(bought, 20 if together else 10)
-                self.assertEqual(any("windowMs" in warning for warning in result["warnings"]), not together)
+                self.assertEqual(bought, 20)
 
     def test_a_rotation_over_four_products_with_two_slots(self):
         closes = {"A": [55, 61, 58], "B": [21, 20, 23], "C": [99, 104, 103], "D": [10.2, 10.3, 11.4]}

@@ -155,7 +155,7 @@ class StateReader {
     }
     return sets_only<
                "lot multiplier minimum_unit mid_wait_ms mid_age_ms_max mark mark_at mid shared withdrawals ended position tick "
-               "exits returned_exits rules">(state) &&
+               "exits returned_exits rules priced_after">(state) &&
            sets_only<"formed returns">(state.shared) && sets_only<"formed returns">(state.withdrawals);
   }
 

@@ -48,6 +48,30 @@ TEST_CASE_METHOD(ClubAccount, "The other holders buy a leaver's fraction, or els
   check_settled();
 }
 
+TEST_CASE_METHOD(ClubAccount, "A fraction changes hands at a price from after the open, and its seller waits for it") {
+  found(500);
+  run(WithdrawFunds{key(), cy, Money::whole(200), true});
+  REQUIRE(shares("cy") == "0.9");
+  submit(MarketHoursReported{ProductId("C"), {rig.now, rig.now + 60 * ns_per_s}, rig.now});
+  const bool leaves = GENERATE(true, false);
+  if (leaves) {
+    submit(CloseInvestor{key(), ada, cy});
+  } else {
+    submit(SetPlan{key(), ada, {PlanId("cash"), {holding("A", "0.01")}}});
+    submit(FollowPlan{key(), ada, cy, PlanId("cash")});
+    submit(RebalanceInvestors{key(), ada, {cy}});
+  }
+  pass(50);
+  CHECK(shares("cy") == "0.9");
+  rig.now = rig.now + 11 * ns_per_s;
+  price("C", "80");
+  pass(30);
+  CHECK(shares("cy") == "0");
+  CHECK(equity("dee") == Money::whole(904 + 500));
+  CHECK(equity("eve") == Money::whole(464 + 500));
+  if (leaves) CHECK(paid() == "72");
+}
+
 TEST_CASE_METHOD(ClubAccount, "The seller alone bears the cost of an order that includes other holders' fractions") {
   rig.venue = scenario::HandVenue(10'000);
   found(0);
