@@ -442,6 +442,7 @@ using AccountTopology = Topology<
         // deliveries, currencies and groups
         decides<LotsTransferred, Investor, keys::to_deliverer>,
         decides<LotsReceived, Subscription, keys::of_subscription>,
+        decides<LotsReplayed, Subscription, keys::of_subscription>,
         folds<ProductTermsApplied, Subscription, keys::rows_to_holders>,
         folds<ProductTermsApplied, Investor, keys::rows_to_investors>,
         decides<ConvertCash, Subscription, keys::of_subscription>,

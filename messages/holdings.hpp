@@ -53,6 +53,7 @@ struct TransferredLot {
   Money cost;         // signed like the quantity
   ExecutionId execution;
   Time opened_at;
+  bool operator==(const TransferredLot&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(TransferredLot, (), (quantity, cost, execution, opened_at))
 
@@ -94,5 +95,27 @@ struct LotsReceived {
   LotDelivery delivery;
 };
 BOOST_DESCRIBE_STRUCT(LotsReceived, (), (subscription, sequence, delivery))
+
+// The lots that a subscription would hold if each stock split had been booked on time. The node finds them in the journal.
+struct LotsReplayed {
+  static constexpr About about{730, 1, Layer::ledger, "pnl.position", "subscription", all_fields, Speaker::shard, 12};
+  SubscriptionId subscription;
+  ProductId product;
+  Money replaced_cost;  // of the subscription's own lots. If it has changed since, the message is ignored
+  std::vector<TransferredLot> lots;
+};
+BOOST_DESCRIBE_STRUCT(LotsReplayed, (), (subscription, product, replaced_cost, lots))
+
+// The subscription replaces its lots. Its position, cash and equity stay, so the change of the cost basis is realized P&L.
+struct LotsRestated {
+  static constexpr About about{731, 1, Layer::ledger, "pnl.position", "subscription", all_fields, Speaker::shard, 12};
+  SubscriptionId subscription;
+  InvestorId investor;
+  ProductId product;
+  std::string currency;  // empty: the account's
+  std::vector<TransferredLot> lots;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(LotsRestated, (), (subscription, investor, product, currency, lots, at))
 
 }  // namespace tally

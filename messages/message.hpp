@@ -90,7 +90,7 @@ using AnyMessage = std::variant<
     LossLimitClosed, ClosedMarketsNoted,
     // accounting
     BookFact, FactReported, ReverseFact, FactRecorded, CashAttributed, PositionsConverted, PositionsSettled, FactAllocated,
-    FactMismatched, SelftestSettled, ConvertCash, ProductTermsApplied, LotsTransferred, LotsReceived,
+    FactMismatched, SelftestSettled, ConvertCash, ProductTermsApplied, LotsTransferred, LotsReceived, LotsReplayed, LotsRestated,
     // fees and periods
     SetFeeTerms, ChargeFees, FeeTermsSet, FeesAssessed, ClosePeriod, NameInvestor, PeriodClosed, InvestorNamed,
     // transfers and approvals

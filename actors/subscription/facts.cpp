@@ -6,6 +6,7 @@
 
 #include "actors/rules/stop_level.hpp"
 #include "actors/subscription/completed_lot.hpp"
+#include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "market/lots/conversion.hpp"
 #include "messages/codes.hpp"
@@ -52,8 +53,7 @@ void record_split_ratio(Subscription::Intent& intent, const PositionsConverted& 
 LotDelivery delivery_of(const PositionsConverted& event, const ConvertedRow& row, const LotConversion& conversion) {
   LotDelivery delivery{event.sequence, row.investor, row.subscription,    row.receiver,   event.into,  {},      row.cash,
                        row.residual,   row.fee,      conversion.realized, event.currency, event.price, event.at};
-  for (const Lot& lot : conversion.delivered)
-    delivery.lots.push_back({lot.quantity, cost_basis(lot, 1), lot.execution, lot.opened_at});
+  delivery.lots = transferred_lots(conversion.delivered, 1);
   return delivery;
 }
 
@@ -208,6 +208,19 @@ void Subscription::evolve(State& state, const LotsReceived& received) {
   if (!state.slot) return;
   const IdempotencyKey key("delivery-" + std::to_string(delivery.sequence));
   state.heard = Heard{key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}};
+}
+
+// A leftover of an exit is recognized by its lots, so they stay until it is closed.
+void Subscription::decide(const State& state, const LotsReplayed& replayed, const Moment& moment, Out<Events>& out) {
+  const bool is_current = replayed.product == state.product &&
+                          replayed.replaced_cost == cost_basis(state.lots, state.multiplier) &&
+                          position_of(lots_of(replayed.lots, state.multiplier)) == state.position;
+  if (!is_current || wishes::holds_leftover(state)) return;
+  out(LotsRestated{replayed.subscription, state.investor, state.product, state.currency, replayed.lots, moment.now});
+}
+
+void Subscription::evolve(State& state, const LotsRestated& restated) {
+  state.realized += replace_lots(state.lots, restated.lots, state.multiplier);
 }
 
 // A group sells the shares that a merger delivers, so that their value returns to its pool. An open exit takes them too.

@@ -65,11 +65,12 @@ struct Subscription {
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
                         SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted, MarginUpdated,
                         QuoteApplied, StopLevelSet, StopTriggered, WithdrawalCancelled, ClosedMarketsNoted, ResizeRequested,
-                        ResizeDue, LotMoveProposed, LotsMoved, LostEntryMatched>;
+                        ResizeDue, LotMoveProposed, LotsMoved, LostEntryMatched, LotsReplayed>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
                         SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited,
-                        MissedEntryAccepted, PositionProtected, PayoutHeld, ResizeDeferred, ResizeEnded, LotMoveAccepted>;
+                        MissedEntryAccepted, PositionProtected, PayoutHeld, ResizeDeferred, ResizeEnded, LotMoveAccepted,
+                        LotsRestated>;
 
   static constexpr std::uint32_t sale_rounds_max = 6;        // of a withdrawal's reductions that were traded whole or too small
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
@@ -338,6 +339,7 @@ struct Subscription {
   static void decide(const State&, const CashAttributed&, const Moment&, Out<Events>&) {}  // follow_up passes the cash on
   static void decide(const State&, const PositionsConverted&, const Moment&, Out<Events>&);
   static void decide(const State&, const LotsReceived&, const Moment&, Out<Events>&);
+  static void decide(const State&, const LotsReplayed&, const Moment&, Out<Events>&);
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const InvestorClosingStarted&, const Moment&, Out<Events>&);
   static void decide(const State&, const MarginUpdated&, const Moment&, Out<Events>&);
@@ -406,6 +408,7 @@ struct Subscription {
   static void evolve(State&, const LossLimitClosed&);
   static void evolve(State&, const SubscriptionExited&);
   static void evolve(State&, const LotsTransferred&);
+  static void evolve(State&, const LotsRestated&);
   static void evolve(State&, const SlotUpdated&);
   static void evolve(State&, const EntryDeferred&);
   static void evolve(State&, const EntryExpired&);

@@ -48,10 +48,10 @@ void add_plan_notes(CommandAnswer& answer, NodeAccess& node, const Message& mess
 }
 
 // What is so now, and what a person may overlook; of a command that was not booked only the latter, since an error says the rest.
-void print_answer(const CommandAnswer& answer, NodeAccess& node, const Message& message, bool repeated) {
+void print_answer(const CommandAnswer& answer, NodeAccess& node, const Where& where, const Message& message, bool repeated) {
   const bool booked = !denial_in(answer.cascade, key_of(message)) && waits_in(answer).empty();
   if (booked)
-    for (const std::string& line : state_after(message, answer, node)) std::cout << line << '\n';
+    for (const std::string& line : state_after(message, answer, node, where)) std::cout << line << '\n';
   for (const std::string& remark : remarks_on(answer)) std::cout << (repeated ? "Original result: " : "") << remark << '\n';
   const std::string key(key_of(message).text());
   if (key.empty()) return;
@@ -64,7 +64,7 @@ void print_command_result(const CommandLine& line, NodeAccess& node, const Messa
   auto& [answer, repeated] = result;
   if (!repeated) add_plan_notes(answer, node, message);
   if (line.json) print_json_answer(answer, node.account(), message, repeated, more);
-  else print_answer(answer, node, message, repeated);
+  else print_answer(answer, node, line.where, message, repeated);
   require_booked(answer, message);
   require_told(key_of(message));
 }

@@ -9,6 +9,7 @@
 #include "messages/codes.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/fresh_key.hpp"
+#include "node/account/lot_keeper.hpp"
 #include "node/account/profile_guard.hpp"
 #include "node/account/admission/admit.hpp"
 #include "node/account/profile_commands.hpp"
@@ -70,6 +71,7 @@ AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std:
   time_ = std::make_shared<TimeAuthority>(live ? TimeAuthority::Mode::live : TimeAuthority::Mode::backtest);
   node_ = std::make_unique<Node>(name, journal_, time_);
   name_ = std::move(name);
+  lots_ = std::make_unique<LotKeeper>(*node_, *journal_, account());
   make_time_steps();
   const StartingPoint point = starting_point(*journal_, account());
   resumed_from_ = point.at;
@@ -79,10 +81,12 @@ AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std:
   const auto running = strategies_ ? strategies_->names() : std::vector<SignalSourceId>();
   for (const std::string& line : left_behind(*journal_, account(), point.strategies, running)) spdlog::warn("{}", line);
   if (venue_is_remote()) step_follower_->start(account());
+  lots_->start(!point.splits.empty());
 }
 
 // Effects that are still released have nowhere to go; whether they left is for reconciliation to find out.
 AccountNode::~AccountNode() {
+  lots_->stop();
   step_follower_->stop();
   strategies_.reset();
   mark_threads_.reset();
@@ -164,6 +168,7 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
 void AccountNode::take_committed(const Entry& entry) {
   sources_.apply(entry);
   denials_.take(entry);
+  lots_->take(entry);
   venue_guard_->take(entry);
   std::lock_guard lock(outlook_mutex_);
   const bool charged_fees = outlook_.charges_fees;
@@ -273,6 +278,8 @@ void AccountNode::refuse(const boundary::Refusal& refusal) {
 bool AccountNode::judged_up_to(Offset number) const {
   return tape_->end().value_or(0) >= number && (!strategies_ || strategies_->judged() >= number);
 }
+
+void AccountNode::await_lots() { lots_->await_idle(); }
 
 void AccountNode::settle() {
   node_->settle();

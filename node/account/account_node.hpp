@@ -33,6 +33,7 @@ namespace tally {
 class BarTape;
 class ClockPoller;
 class LiveMarks;
+class LotKeeper;
 class RemoteBarTape;
 class RemoteVenueLink;
 class StepFollower;
@@ -81,6 +82,7 @@ class AccountNode {
 
   // Returns when what was handed in so far is done, what strategies say of it included.
   void settle();
+  void await_lots();  // until they are restated after a late split
 
   // On a clock of bars: the next deadline of the treasury or of an investor, if it is not later than `time`.
   std::optional<Time> deadline_by(EntityKind kind, Time time);
@@ -167,6 +169,7 @@ class AccountNode {
   std::unique_ptr<LiveMarks> live_marks_;
   std::unique_ptr<ClockPoller> clock_poller_;  // on the live clock, with a remote venue
   std::unique_ptr<VenuePort> link_;
+  std::unique_ptr<LotKeeper> lots_;
   std::unique_ptr<Node> node_;  // its destructor stops the actors that call the others
   std::shared_ptr<void> mark_threads_;  // of live_marks_; they call the node
   std::unique_ptr<StrategyRunner> strategies_;  // last: it sends what the node answers

@@ -147,14 +147,14 @@ void add_overdraft_lines(const CommandAnswer& answer, NodeAccess& node, Lines& l
     }
 }
 
-Lines investor_balance_lines(InvestorId investor, const CommandAnswer& answer, NodeAccess& node) {
+Lines investor_balance_lines(InvestorId investor, const CommandAnswer& answer, NodeAccess& node, const Where& where) {
   Lines fallback{"Booked. To see the balance, run tally statement " + name(investor)};
   try {
     const auto journal = node.journal();
     const Offset end = journal->committed(node.account());
     const bool includes_result = answer.cascade.empty() || end >= answer.cascade.back()->offset;
     if (end > entries_read_max || !includes_result) return fallback;
-    const AccountStatement statement = account_statement(*journal, node.account(), node.venue());
+    const AccountStatement statement = present_statement({journal, node.account(), node.venue(), /*running=*/true}, where);
     const auto found = std::ranges::find(statement.investors, investor, &InvestorStatement::investor);
     return found == statement.investors.end() ? Lines{}
                                               : Lines{money_sentence(*found, statement.currency, statement.minimum_unit)};
@@ -219,7 +219,7 @@ std::vector<std::string> said_by(const Message& message, const CommandAnswer& an
   return terminal_lines(outcome_phrases(message, answer));
 }
 
-std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node) {
+std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node, const Where& where) {
   Lines lines = said_by(message, answer);
   std::optional<InvestorId> investor = whose_money(message);
   for (const EntryPtr& entry : answer.cascade)
@@ -228,7 +228,7 @@ std::vector<std::string> state_after(const Message& message, const CommandAnswer
           moved && (moved->reverses || moved->value_at || std::holds_alternative<AdvanceTransfer>(message)))
         investor = moved->investor;
   if (investor)
-    for (std::string& line : investor_balance_lines(*investor, answer, node)) lines.push_back(std::move(line));
+    for (std::string& line : investor_balance_lines(*investor, answer, node, where)) lines.push_back(std::move(line));
   add_overdraft_lines(answer, node, lines);
   return lines;
 }

@@ -18,6 +18,6 @@ std::string money_sentence(const InvestorStatement& investor, const std::string&
 std::string money_sentence(const InvestorStatement& investor, const std::string& currency);
 
 // Summary of a booked command. Balances are omitted if the journal is long, because they require reading all of it.
-std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node);
+std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node, const Where& where);
 
 }  // namespace tally

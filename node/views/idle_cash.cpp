@@ -71,11 +71,13 @@ std::vector<Message> releases_for_withdrawal(ShardReading& states, const Account
   if (withdrawal.immediate || investor == investors.end() || amount <= Money{}) return {};
   if (amount > investor->withdrawable_without_sales || whole_units(amount, unit).whole != amount) return {};
   const auto& transfers = states.state<Transfers>(statement.account.symbol());
+  const auto& state = states.state<Investor>(withdrawal.investor.symbol());
   if (transfers.answered.find(transfer_key_fingerprint(withdrawal.investor, withdrawal.key)) ||
-      states.state<Investor>(withdrawal.investor.symbol()).answered.look({{}, withdrawal.key}, {}) != KeyMatch::no)
+      state.answered.look({{}, withdrawal.key}, {}) != KeyMatch::no)
     return {};
 
-  const Money needed = amount + withdrawals_to_approve(transfers, withdrawal.investor) - investor->withdrawable;
+  const Money free = withdrawable(state, unit, investor->virtual_capital);  // negative if it is overdrawn
+  const Money needed = amount + withdrawals_to_approve(transfers, withdrawal.investor) - free;
   if (needed <= Money{}) return {};
   Money missing = whole_units(needed + unit - Money::from_units(1), unit).whole;
   std::vector<Message> commands;

@@ -211,6 +211,8 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
   for (auto& [id, investor] : investors) {
     add_result(investor, books);
     investor.withdrawable_without_sales = withdrawable_without_sales(reading, books.account, investor);
+    // Free cash may be overdrawn by unpaid fees, or promised to a withdrawal.
+    investor.withdrawable = std::clamp(investor.withdrawable, Money{}, investor.withdrawable_without_sales);
   }
   return investors;
 }

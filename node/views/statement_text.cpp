@@ -70,7 +70,8 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   sums.row({"net P&L", shown(investor.result)});
   sums.row({"equity", shown(investor.virtual_capital)});
   sums.row({"free cash", shown(investor.unallotted)});
-  if (investor.pooled != Money{}) sums.row({"of which reserved for groups", shown(investor.pooled)});
+  if (const Money pooled = std::min(investor.pooled, investor.unallotted); pooled > Money{})
+    sums.row({"of which reserved for groups", shown(pooled)});
   for (const CurrencyAmount& cash : investor.foreign_cash)
     sums.row({"cash in " + cash.currency, money_text(cash.amount, std::min(unit, one_cent))});
   if (investor.receivable != Money{}) sums.row({"receivable", shown(investor.receivable)});

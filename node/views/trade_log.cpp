@@ -27,10 +27,13 @@ void keep_closed_trade(ClosedTrades& closed, const LoggedTrade& trade, std::size
   closed.newest.pop_front();
 }
 
-void split_logged_trade(LoggedTrade& trade, const PositionsConverted& split) {
-  if (trade.product != split.product) return;
+// If the split is booked late, a side may have traded in new shares already.
+void split_logged_trade(LoggedTrade& trade, ProductId product, const BookedSplit& split) {
+  if (trade.product != product || trade.opened_at > split.effective_at) return;
   const double ratio = static_cast<double>(split.new_shares) / static_cast<double>(split.old_shares);
-  for (AverageFill* side : {&trade.entry, &trade.exit}) *side = {side->quantity * ratio, side->price / ratio};
+  const auto convert = [ratio](AverageFill& side) { side = {side.quantity * ratio, side.price / ratio}; };
+  convert(trade.entry);
+  if (trade.closed_at <= split.effective_at) convert(trade.exit);
 }
 
 }  // namespace
@@ -70,8 +73,9 @@ void TradeLog::begin_event(const Message& event, const AccountBooks& books) {
     delivery_price_ = converted->price;
     if (books.products.contains(converted->into)) delivery_multiplier_ = multiplier_of(books.products.at(converted->into));
     if (converted->kind != FactKind::split || converted->new_shares <= 0 || converted->old_shares <= 0) return;
-    for (auto& [key, holding] : holdings_) split_logged_trade(holding.open.trade, *converted);
-    for (auto& [key, open] : open_by_source_) split_logged_trade(open.trade, *converted);
+    split_ = {converted->effective_at, converted->new_shares, converted->old_shares};
+    for (auto& [key, holding] : holdings_) split_logged_trade(holding.open.trade, converted->product, split_);
+    for (auto& [key, open] : open_by_source_) split_logged_trade(open.trade, converted->product, split_);
   }
 }
 
@@ -141,14 +145,17 @@ void TradeLog::apply_leg(Open& follower_trade, const LedgerChange& leg, const Ac
   const Price rate = books.rate_of(std::string(leg.currency));
   const auto apply_and_close_if_flat = [&](Open& open, SubscriptionId subscription) {
     LoggedTrade& logged = open.trade;
-    if (open.position == Quantity{}) open = {{subscription, source, leg.product, is_long, leg.at}};
+    if (open.position == Quantity{}) {
+      open = {{subscription, source, leg.product, is_long, leg.at}};
+      if (is_split) reopen(open, subscription.empty() ? by_source_[source] : by_investor_[leg.investor], leg);
+    }
     open.position += leg.quantity;
     open.cash += leg.cash;
     if (!is_split) (buys == is_long ? logged.entry : logged.exit).add(leg.quantity, leg.price);
     if (!is_split && buys == is_long)
       logged.invested += in_account_currency(abs(notional(leg.price, leg.quantity, leg.multiplier)), rate);
+    if (buys != is_long && (!is_split || open.position == Quantity{})) logged.closed_at = std::max(leg.at, logged.opened_at);
     if (open.position != Quantity{}) return false;
-    logged.closed_at = std::max(leg.at, logged.opened_at);
     logged.closed_in = books.offset;
     logged.profit += in_account_currency(open.cash, rate);
     logged.exit_reason = exit_reason(leg);
@@ -162,6 +169,19 @@ void TradeLog::apply_leg(Open& follower_trade, const LedgerChange& leg, const Ac
   if (!apply_and_close_if_flat(source_trade->second, {})) return;
   keep_closed_trade(by_source_[source], source_trade->second.trade, per_source_max);
   open_by_source_.erase(source_trade);
+}
+
+// A split that is booked after the exit leaves shares, so the trade that seemed to be closed continues.
+void TradeLog::reopen(Open& open, ClosedTrades& closed, const LedgerChange& split) const {
+  const auto was_open_at_split = [&](const LoggedTrade& trade) {
+    return trade.subscription == open.trade.subscription && trade.product == split.product &&
+           trade.is_long == open.trade.is_long && trade.opened_at <= split.at && split.at < trade.closed_at;
+  };
+  const auto found = std::ranges::find_if(closed.newest, was_open_at_split);
+  if (found == closed.newest.end() || (closed.newest.size() == 1 && closed.dropped.trades > 0)) return;
+  open.trade = *found;
+  closed.newest.erase(found);
+  split_logged_trade(open.trade, split.product, split_);
 }
 
 void TradeLog::take_moved_share(const InternalNettingSettled& move) {

@@ -30,7 +30,7 @@ struct LoggedTrade {
   ProductId product{};
   bool is_long = false;
   Time opened_at{};
-  Time closed_at{};
+  Time closed_at{};     // while the trade is open, the time of its last partial exit
   AverageFill entry{};  // adjusted for stock splits during the trade, as is `exit`
   AverageFill exit{};
   Money invested{};  // the value of the entry fills. Like `profit`, it is in the account's currency
@@ -86,6 +86,7 @@ class TradeLog {
   void record_exit_reason(const IntentCreated& intent);
   Symbol exit_reason(const LedgerChange& change) const;
   void apply_leg(Open& follower_trade, const LedgerChange& part, const AccountBooks& books);
+  void reopen(Open& open, ClosedTrades& closed, const LedgerChange& split) const;
   void take_moved_share(const InternalNettingSettled& move);
   void pass_on_trade(Open& follower_trade, const LedgerChange& leg, bool is_long);
   void add_profit(const LedgerChange& change, Money amount);
@@ -99,6 +100,7 @@ class TradeLog {
 
   // Details of the current event.
   bool is_stop_fill_ = false;
+  BookedSplit split_{};
   Open moved_;  // the share of a trade that a move passes on
   Price delivery_price_;
   Multiplier delivery_multiplier_ = 1;

@@ -69,6 +69,7 @@ class AccountTables {
   void take(const CashAttributed& event);
   void take(const PositionsConverted& event);
   void take(const PositionsSettled& event);
+  void take(const LotsRestated& event);
   void take_event(const Message& event);
   void take_waiting(Time upto);
   void take(const MarkCaptured& mark);

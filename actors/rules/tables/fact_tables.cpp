@@ -6,7 +6,9 @@
 namespace tally::tables {
 namespace {
 
-bool is_table_trade(const LedgerChange& change) { return !change.row && !change.converted && !change.reversal; }
+bool is_table_trade(const LedgerChange& change) {
+  return !change.row && !change.converted && !change.reversal && !change.restates;
+}
 
 // A currency exchange only moves cash, so it opens no lot.
 bool may_change_lots(const LedgerChange& change) {
@@ -34,6 +36,8 @@ void AccountTables::take_ledger_changes(const Message& event) {
       before[{change.product, change.subscription}] = ledger_.lots(change.product, change.subscription);
   };
   for_each_ledger_change(event, std::cref(note_lots));
+  if (const auto* restated = get_if<LotsRestated>(&event))
+    note_lots({.subscription = restated->subscription, .product = restated->product, .restates = true});
 
   Segments segments;
   LotFill last{};
@@ -66,6 +70,8 @@ void AccountTables::restate(const BookKey& key, const Lots& before, const Ledger
   book.multiplier = ledger_.multiplier(change.product);
   book.at = at;
   book.realized += change.realized;
+  if (change.restates && change.realized != Money{})
+    appended(TradeMatchHistory{++matches_, account_, key.first, key.second, {}, {}, {}, {}, {}, change.realized, at});
   book.net += position_of(after) - position_of(before);
   book.cost += cost_basis(after, book.multiplier) - cost_basis(before, book.multiplier);
   std::set<ExecutionId>& touched = touched_[key];
@@ -96,5 +102,8 @@ void AccountTables::take(const PositionsConverted& event) {
 }
 
 void AccountTables::take(const PositionsSettled&) { take_waiting(at_); }
+
+// Its lots include every trade that was booked, whatever the venue's time.
+void AccountTables::take(const LotsRestated&) { take_waiting(Time{INT64_MAX}); }
 
 }  // namespace tally::tables

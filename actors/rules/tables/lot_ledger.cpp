@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/rules/tables/income_lines.hpp"
+#include "messages/assert.hpp"
 
 namespace tally {
 namespace {
@@ -60,6 +61,7 @@ void LotLedger::fold(const Message& event, const Visit& visit) {
   if (const auto* product = get_if<ProductDefined>(&event)) multipliers_[product->product] = multiplier_of(*product);
   // A subscription name belongs to the first investor who used it.
   if (const auto* added = get_if<SubscriptionUpdated>(&event)) owners_.try_emplace(added->subscription, added->investor);
+  if (const auto* restated = get_if<LotsRestated>(&event)) return visit(restate(*restated));
   const std::optional<Message> summed = matching_ == LotMatching::tax
                                             ? summed_by_investor<FillSplit, InternalNettingSettled, FillCorrected, CashAttributed,
                                                                  PositionsConverted, PositionsSettled>(event)
@@ -168,7 +170,7 @@ void LotLedger::apply_conversion(const PositionsConverted& event, LedgerChange& 
   Lots& open_lots = position_for(change).lots;
   const Money before = cost_basis(open_lots, size);
   ConvertedRow row = *change.converted;
-  // A late split has no row for a subscription that has bought only since, but the investor's lots include those shares.
+  // The row has the position at the time of the booking, but tax lots are converted at the split's effective time.
   if (matching_ == LotMatching::tax && event.kind == FactKind::split) {
     row.after += position_of(open_lots) - row.before;
     row.before = position_of(open_lots);
@@ -186,6 +188,16 @@ void LotLedger::apply_conversion(const PositionsConverted& event, LedgerChange& 
     change.realized += take(open_lots, fill);
   }
   change.basis = cost_basis(open_lots, size) - before;
+}
+
+LedgerChange LotLedger::restate(const LotsRestated& restated) {
+  TALLY_ASSERT(matching_ != LotMatching::tax);  // such lots are kept in the effective order, which has no restatements
+  LedgerChange change{ChangeCause::position_fact, restated.investor, restated.subscription,
+                      restated.product,           restated.currency, restated.at};
+  change.kind = FactKind::split;
+  change.restates = true;
+  change.realized = change.basis = replace_lots(position_for(change).lots, restated.lots, multiplier(restated.product));
+  return change;
 }
 
 void LotLedger::apply_reversal(LedgerChange& change) {

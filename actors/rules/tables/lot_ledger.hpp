@@ -53,6 +53,7 @@ class LotLedger {
   void apply_trade(LedgerChange& change);
   void apply_conversion(const PositionsConverted& event, LedgerChange& change, LotConversion& conversion);
   void apply_reversal(LedgerChange& change);
+  LedgerChange restate(const LotsRestated& restated);
   Position& position_for(const LedgerChange& change);
 
   LotMatching matching_;

@@ -90,7 +90,7 @@ struct TradeMatchHistory {
   ProductId symbol;
   ExecutionId buyOrderId;  // orderId of exec_report_history; a cross or an assigned drift has no order and gives its own id
   ExecutionId sellOrderId;
-  Quantity matchedQty;     // > 0
+  Quantity matchedQty;     // > 0, or zero if the row corrects the P&L of earlier ones after a late split
   Price buyPrice;
   Price sellPrice;
   Money realizedPnl;       // before fees

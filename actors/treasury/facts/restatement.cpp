@@ -59,8 +59,16 @@ std::optional<FactRefusal> book_restated(const TreasuryState& state, FactChange&
   for (const auto& [day_key, amount] : days) {
     const auto& [end, investor, subscription] = day_key;
     if (amount != Money{})
-      draft.redated.push_back(
-          {end + -1, investor, subscription, {}, change.after.fact.currency, {}, {}, amount, ChangeCause::cash_fact});
+      draft.redated.push_back({end + -1,
+                               investor,
+                               subscription,
+                               {},
+                               change.after.fact.currency,
+                               {},
+                               {},
+                               amount,
+                               ChangeCause::cash_fact,
+                               FactKind::interest});
   }
   return std::nullopt;
 }
@@ -285,6 +293,7 @@ void TreasuryDraft::note(Message event) {
   bool is_late = false;
   for_each_ledger_change(event, [&](const LedgerChange& change) {
     is_late = is_late || change.effective_at == base_.fees.history.newest ||
+              (change.fact != 0 && is_cost_of_leaver(base_, change.investor, change.kind)) ||
               (may_change_accruals(base_, change.cause, change.effective_at) && !is_paid_on_time(base_, change.fact, now())) ||
               precedes_a_fact_or_fee(base_, change.moves_position() ? change.product : ProductId{}, change.effective_at);
   });

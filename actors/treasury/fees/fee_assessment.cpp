@@ -206,6 +206,7 @@ class InvestorAssessment {
     const Money carried = balance.kind == FactKind::management_fee ? balance.accrued : balance.high_water_mark;
     bases_.push_back({investor_, balance.kind, balance.source, balance.recipient, balance.rate, measured, carried, line.outflow,
                       terms, period_ends && !is_doubted ? state_.fees.history.count + 1 : 0});
+    if (balance.kind == FactKind::management_fee && request_.closed.contains(investor_)) bases_.back().rate = {};
     if (balance.hurdle) bases_.back().hurdle = HurdleBasis{balance.hurdle->rate, balance.hurdle->accrued, later_deposits_};
     const FeeResult fee = compute_fee(bases_.back(), request_.occasion, unit_);
     if (balance.hurdle) balance.hurdle->accrued = fee.hurdle;

@@ -27,7 +27,8 @@ struct FeeRequest {
   std::map<FeeScope, FeeCorrection> corrections{};
   std::map<CashOwnerKey, Money> paid{};  // where the fees were paid from; refunds go there first
   bool reverses_deposit = false;
-  bool may_borrow = false;  // a leveraged subscription pays with its free margin, as for a withdrawal
+  bool may_borrow = false;        // a leveraged subscription pays with its free margin, as for a withdrawal
+  std::set<InvestorId> closed{};  // investors who have left, and pay no management fee on the money that is held back
 };
 
 class FeeAssessment {

@@ -8,6 +8,7 @@
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/fees/fee_revisions.hpp"
+#include "actors/treasury/payouts/reserves.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -55,6 +56,25 @@ bool changes_fee_basis(const accounting::DatedChange& change, const FeeReplayInp
   return change.quantity != Quantity{} || change.cash + change.unpaid != Money{};
 }
 
+// The time of the investor's first final payout for which a reserve can have lasted until `at`.
+std::optional<Time> payout_before(const TreasuryState& state, InvestorId investor, Time at) {
+  for (const auto& [number, basis] : state.fees.history.kept) {
+    if (basis.effective_at > at || at - basis.effective_at > reserve_days * ns_per_day) continue;
+    for (const FeeBasis& row : std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor))
+      if (row.kind == FactKind::performance_fee && row.terms == FeeTermsChange::leaves) return basis.effective_at;
+  }
+  return std::nullopt;
+}
+
+// A change of the open accruals is dated `now`. It stays there, because other changes give its amounts their days.
+void date_before_payouts(const TreasuryState& state, Time now, std::vector<accounting::DatedChange>& changes) {
+  for (accounting::DatedChange& change : changes) {
+    const bool may_be_accrual = change.at == now && !state.facts.accrued.days.empty();
+    if (may_be_accrual || !is_cost_of_leaver(state, change.investor, change.kind)) continue;
+    if (const auto paid_at = payout_before(state, change.investor, change.at)) change.at = *paid_at + -1;
+  }
+}
+
 // The cash that each subscription, or the unallotted cash, has paid for the restated assessments.
 std::map<CashOwnerKey, Money> refundable_payments(const TreasuryState& state, std::uint64_t first, const Booking* reversed) {
   if (reversed && reversed->assessment != 0) return reversed->fees_paid;
@@ -85,6 +105,10 @@ void add_reversal_revision(const TreasuryState& state, const Booking& booking, F
 
 }  // namespace
 
+bool is_cost_of_leaver(const TreasuryState& state, InvestorId investor, FactKind kind) {
+  return (kind == FactKind::interest || kind == FactKind::borrow_fee) && state.leavers.contains(investor);
+}
+
 std::vector<Repricing> changed_prices(const TreasuryState& state, std::span<const PositionsConverted> conversions,
                                       const Booking* reversed) {
   FeeReplayInputs late_info;
@@ -109,6 +133,7 @@ void restate_fees(FeeReplayInputs late_info, const std::optional<InvestorLedgerU
                              : dated_withdrawal_revision(state, flow->investor, *flow->value_at, -flow->amount);
   }
   std::erase_if(late_info.changes, [&](const accounting::DatedChange& change) { return !changes_fee_basis(change, late_info); });
+  date_before_payouts(state, draft.now(), late_info.changes);
   if (late_info.changes.empty() && !reversed && late_info.revision.payers.empty()) return;
   const std::optional<Time> dropped = state.fees.history.dropped;
   if (dropped && std::ranges::any_of(late_info.changes, [&](const auto& change) { return change.at < *dropped; }))

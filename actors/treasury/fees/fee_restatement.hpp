@@ -25,4 +25,7 @@ RestatedFees fees_without(const TreasuryState& state, const Booking& booking);
 // The effect on fees of booking a backdated withdrawal.
 RestatedFees fees_with_withdrawal(const TreasuryState& state, InvestorId investor, Time value_at, Money amount);
 
+// Interest and borrow fees are posted after the days that they cover. A leaver's fees count them before the final payout.
+bool is_cost_of_leaver(const TreasuryState& state, InvestorId investor, FactKind kind);
+
 }  // namespace tally

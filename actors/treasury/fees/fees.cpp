@@ -200,6 +200,8 @@ void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDr
   FeeRequest request{FeeOccasion::day_end, day_end, true, period_ends, at_close ? &*at_close : nullptr};
   const auto problems = unreliable_valuations(valued_state, day_end, ends_month, lacks_marks);
   for (const auto& [investor, reason] : problems) request.doubted.insert(investor);
+  for (const auto& [investor, payout] : state.supplements.awaited)
+    if (state.leavers.contains(investor)) request.closed.insert(investor);
   FeeAssessment assessment(state, std::move(request));
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
   FeesAssessed assessed;

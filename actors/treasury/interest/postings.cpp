@@ -108,8 +108,16 @@ class AccrualMatcher {
 // Backdates the amounts to just before `end`, so that fees are recalculated with them on the right day.
 void redate_accruals(const std::string& currency, Time end, const HolderWeights& amounts, TreasuryDraft& draft) {
   for (const FactHolder& holder : weighted_holders(amounts))
-    draft.redated.push_back(
-        {end + -1, holder.investor, holder.subscription, {}, currency, {}, {}, holder.weight, ChangeCause::cash_fact});
+    draft.redated.push_back({end + -1,
+                             holder.investor,
+                             holder.subscription,
+                             {},
+                             currency,
+                             {},
+                             {},
+                             holder.weight,
+                             ChangeCause::cash_fact,
+                             FactKind::interest});
 }
 
 // Books a posting or an estimate. The accruals that it absorbs keep their original dates in the equity history.

@@ -223,6 +223,17 @@ Lots lots_of(const std::vector<TransferredLot>& transferred, Multiplier multipli
   return lots;
 }
 
+std::vector<TransferredLot> transferred_lots(const Lots& lots, Multiplier multiplier) {
+  std::vector<TransferredLot> transferred;
+  for (const Lot& lot : lots) transferred.push_back({lot.quantity, cost_basis(lot, multiplier), lot.execution, lot.opened_at});
+  return transferred;
+}
+
+Money replace_lots(Lots& lots, const std::vector<TransferredLot>& restated, Multiplier multiplier) {
+  const Lots replaced = std::exchange(lots, lots_of(restated, multiplier));
+  return cost_basis(lots, multiplier) - cost_basis(replaced, multiplier);
+}
+
 LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                            Multiplier delivered_multiplier) {
   LotConversion result;

@@ -45,6 +45,10 @@ Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier);
 void merge_lots(Lots& lots, const Lots& added);
 
 Lots lots_of(const std::vector<TransferredLot>& transferred, Multiplier multiplier);
+std::vector<TransferredLot> transferred_lots(const Lots& lots, Multiplier multiplier);
+
+// Replaces the lots with others of the same position. Returns the change of the cost basis, which is realized P&L.
+Money replace_lots(Lots& lots, const std::vector<TransferredLot>& restated, Multiplier multiplier);
 
 ExecutionId fact_execution(std::uint64_t fact);
 

@@ -16,15 +16,15 @@ using VisitChange = std::function<void(const LedgerChange&)>;
 using DecodedEvents = boost::mp11::mp_list<FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, CashAttributed,
                                            PositionsConverted, PositionsSettled, InvestorLedgerUpdated>;
 
-// These events record terms or decisions, duplicate a decoded event, or move capital within one investor's books.
+// These events record terms or decisions, duplicate a decoded event, or move capital or cost basis within one investor's books.
 using EventsThatMoveNothing =
     boost::mp11::mp_list<ApprovalRequested, ApprovedWithdrawalDenied, BufferAdjusted, CapitalAllotted, CapitalReleased,
                          CommandApproved, DayAccrued, DepositsChecked, FactRecorded, FeeTermsSet, FeesAssessed, GroupUpdated,
-                         InvestorCeilingSet, InvestorNamed, LossLimitClosed, LossLimitReached, LotsReceived, LotsTransferred,
-                         MarginUpdated, PayerAssigned, PaymentDeclared, PayoutCleared, PayoutHeld, PayoutRequested, PeriodClosed,
-                         PnlUpdated, PositionUpdated, PriceConfirmed, ProductTermsApplied, ShortfallUpdated, SubscriptionUpdated,
-                         TransferPolicyApplied, TransferUpdated, VenuePermissionsApplied, WithdrawalCancelled,
-                         WithdrawalRequested, WithdrawalSettled>;
+                         InvestorCeilingSet, InvestorNamed, LossLimitClosed, LossLimitReached, LotsReceived, LotsReplayed,
+                         LotsRestated, LotsTransferred, MarginUpdated, PayerAssigned, PaymentDeclared, PayoutCleared, PayoutHeld,
+                         PayoutRequested, PeriodClosed, PnlUpdated, PositionUpdated, PriceConfirmed, ProductTermsApplied,
+                         ShortfallUpdated, SubscriptionUpdated, TransferPolicyApplied, TransferUpdated, VenuePermissionsApplied,
+                         WithdrawalCancelled, WithdrawalRequested, WithdrawalSettled>;
 
 template <class M>
 struct IsClassified : std::true_type {};

@@ -43,6 +43,7 @@ struct LedgerChange {
   bool reprices = false;                    // one of the two opposite trades that correct a price
   bool reversal = false;                    // reverses the booking `execution`, or a transfer
   bool is_move = false;                     // a cross that passes lots between one investor's subscriptions
+  bool restates = false;                    // a LotsRestated, which changes only `realized` and `basis`. LotLedger adds it
 
   bool moves_position() const { return quantity != Quantity{} && base_currency.empty() && !reprices; }
 };

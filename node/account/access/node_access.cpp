@@ -115,7 +115,10 @@ class RunningNode final : public NodeAccess {
 class EmbeddedNode final : public NodeAccess {
  public:
   explicit EmbeddedNode(std::unique_ptr<AccountNode> node) : node_(std::move(node)) {}
-  ~EmbeddedNode() override { node_->node().settle(); }
+  ~EmbeddedNode() override {
+    node_->node().settle();
+    node_->await_lots();
+  }
 
   Symbol account() const override { return node_->account(); }
   Symbol venue() const override { return node_->venue_is_remote() ? Symbol() : node_->venue(); }

@@ -18,7 +18,7 @@ struct EquityCacheHead {
 BOOST_DESCRIBE_STRUCT(EquityCacheHead, (), (prices, lots, late))
 
 ReportCache equity_cache(const ReportSource& source, const ClockHistory& clock, const ValueDates& dates) {
-  std::string name = "equity-history/4/" + std::string(wire::text_of(store_state(clock.corrections)));
+  std::string name = "equity-history/5/" + std::string(wire::text_of(store_state(clock.corrections)));
   kept_fold::add_layout<EquityCacheHead>(name);
   kept_fold::add_layout<EquityHistory>(name);
   return {source, name, dates};

@@ -192,7 +192,7 @@ std::optional<EarningTime> LateAmounts::earning_time(const LedgerChange& change)
 }
 
 std::vector<LateGain> LateAmounts::apply_change(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
-  if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) return {};
+  if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross || change.restates) return {};
   if (change.kind == FactKind::write_off) {
     restate_write_off(change, investor);
     return {};

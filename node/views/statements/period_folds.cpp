@@ -10,6 +10,7 @@ namespace tally {
 namespace {
 
 std::string change_type(const LedgerChange& change) {
+  if (change.restates) return "late split";
   if (change.cause == ChangeCause::cross) return change.is_move ? "move" : "internal cross";
   if (change.cause == ChangeCause::correction) return "correction";
   if (change.cause == ChangeCause::drift) return "reconciliation";
@@ -199,7 +200,7 @@ void PeriodLedger::add_details(PeriodBook& book, const LedgerChange& change) {
                            posting.amount + amount);
       if (is_holding_income(change.kind)) posting.label = change.kind == FactKind::coupon ? "Bond interest" : "Lending income";
     });
-  } else if (change.quantity != Quantity{} || change.cash != Money{}) {
+  } else if (change.quantity != Quantity{} || change.cash != Money{} || (change.restates && change.realized != Money{})) {
     book.trades.push_back({reversal ? now_ : at, change.subscription, change.product, change_type(change) + suffix,
                            change.quantity, change.price, currency, change.cash + change.fee, change.fee,
                            imported ? Money{} : change.realized});

@@ -1,32 +1,57 @@
-// The yearly tax export of realized gains and income. It is built in one pass over the journal, with each investor's lots matched
-// across their subscriptions.
+// The yearly tax export of realized gains and income. It reads the journal in the effective order, and matches each investor's
+// lots across their subscriptions.
 #include <algorithm>
 
 #include "actors/rules/capital.hpp"
 #include "node/core/failure.hpp"
+#include "node/views/effective_order.hpp"
 #include "node/views/statements/period_ledger.hpp"
 
 namespace tally {
 namespace {
 
+// Gives all ledger changes of the event to one investor. The rows of a trade then share their lots, and those of a cross cancel
+// out.
+Message with_one_owner(Message event) {
+  const InvestorId owner("account");
+  const auto take_over_rows = [&](auto* found) {
+    if (!found) return;
+    for (auto& row : found->rows) row.investor = owner;
+  };
+  take_over_rows(get_if<FillSplit>(&event));
+  take_over_rows(get_if<InternalNettingSettled>(&event));
+  take_over_rows(get_if<FillCorrected>(&event));
+  take_over_rows(get_if<CashAttributed>(&event));
+  take_over_rows(get_if<PositionsConverted>(&event));
+  take_over_rows(get_if<PositionsSettled>(&event));
+  if (auto* drift = get_if<DriftResolved>(&event)) drift->investor = owner;
+  return event;
+}
+
+// Without splits and drifts, no event moves, and the journal need not be searched.
+EffectiveOrder tax_order(const Journal& journal, Symbol account, const AccountBooks& latest_books) {
+  return {journal, account, latest_books.splits.empty() && latest_books.drifts.empty() ? 0 : latest_books.offset};
+}
+
 class TaxYear {
  public:
-  TaxYear(const AccountBooks& latest_books, std::optional<InvestorId> only, ReportPeriod period)
+  TaxYear(const AccountBooks& latest_books, EffectiveOrder order, std::optional<InvestorId> only, ReportPeriod period)
       : latest_books_(latest_books),
+        order_(std::move(order)),
         investor_filter_(only),
         period_(std::move(period)),
         zone_(account_zone(latest_books)),
         clock_(latest_books.started_at, latest_books.periods, latest_books.clock.corrections),
         lots_(LotMatching::tax, [this](const LedgerChange& change) { apply_change(change); }) {}
 
-  void fold(const Entry& entry) { fold(entry, entry); }
-
-  // `for_lots` has the same events, but may name other owners.
-  void fold(const Entry& entry, const Entry& for_lots) {
+  void fold(const Entry& entry, bool has_one_owner = false) {
     now_ = clock_.advance(entry);
-    for (std::size_t i = 0; i < entry.events.size(); ++i) {
-      books_.fold(entry.events[i].body);
-      apply_with_corrections(for_lots.events[i].body);
+    const auto apply = [&](const Message& event) {
+      has_one_owner ? apply_with_corrections(with_one_owner(event)) : apply_with_corrections(event);
+    };
+    for (const Event& event : entry.events) {
+      books_.fold(event.body);
+      order_.take(entry, event.body, std::cref(apply));
     }
   }
 
@@ -200,6 +225,7 @@ class TaxYear {
   }
 
   const AccountBooks& latest_books_;
+  EffectiveOrder order_;
   std::optional<InvestorId> investor_filter_;
   ReportPeriod period_;
   Zone zone_;
@@ -218,26 +244,6 @@ class TaxYear {
   std::map<std::pair<std::tuple<InvestorId, ProductId, std::string, std::string>, std::uint64_t>, DividendPayment> dividends_;
 };
 
-// Gives all ledger changes of the entry to one investor. The rows of a trade then share their lots, and those of a cross cancel
-// out.
-Entry with_one_owner(Entry entry) {
-  const InvestorId owner("account");
-  for (Event& event : entry.events) {
-    const auto take_over_rows = [&](auto* found) {
-      if (!found) return;
-      for (auto& row : found->rows) row.investor = owner;
-    };
-    take_over_rows(get_if<FillSplit>(&event.body));
-    take_over_rows(get_if<InternalNettingSettled>(&event.body));
-    take_over_rows(get_if<FillCorrected>(&event.body));
-    take_over_rows(get_if<CashAttributed>(&event.body));
-    take_over_rows(get_if<PositionsConverted>(&event.body));
-    take_over_rows(get_if<PositionsSettled>(&event.body));
-    if (auto* drift = get_if<DriftResolved>(&event.body)) drift->investor = owner;
-  }
-  return entry;
-}
-
 }  // namespace
 
 std::map<InvestorId, Money> gains_of_fills(const Journal& journal, Symbol account, const std::vector<FillSplit>& fills) {
@@ -245,7 +251,7 @@ std::map<InvestorId, Money> gains_of_fills(const Journal& journal, Symbol accoun
   ReportPeriod future;  // no recorded trade falls into it
   future.from = Time{INT64_MAX / 10 * 9};
   future.to = future.from + 1;
-  TaxYear year(latest_books, std::nullopt, future);
+  TaxYear year(latest_books, tax_order(journal, account, latest_books), std::nullopt, future);
   for_each_entry(journal, account, 1, latest_books.offset, [&](const Entry& entry) { year.fold(entry); });
   Entry unrecorded;
   for (FillSplit fill : fills) {
@@ -263,7 +269,8 @@ YearlyExport yearly_export(const ReportSource& source, const std::optional<Inves
   const auto has_income = [&](const auto& totals) { return totals.first.first == *only; };
   if (only && !latest_books.flows.contains(*only) && std::ranges::none_of(latest_books.income, has_income))
     throw NotFound("there is no investor '" + std::string(only->text()) + "'. `tally statement` lists all investors.");
-  TaxYear year(latest_books, only, resolve_period(latest_books, period));
+  TaxYear year(latest_books, tax_order(*source.journal, source.account, latest_books), only,
+               resolve_period(latest_books, period));
   for_each_entry(*source.journal, source.account, 1, latest_books.offset, [&](const Entry& entry) { year.fold(entry); });
   return std::move(year).result();
 }
@@ -271,10 +278,11 @@ YearlyExport yearly_export(const ReportSource& source, const std::optional<Inves
 AccountGains account_gains(const ReportSource& source, std::string_view period) {
   const AccountBooks latest_books = account_books(*source.journal, source.account, {});
   const ReportPeriod resolved = resolve_period(latest_books, period);
-  TaxYear of_investors(latest_books, std::nullopt, resolved), of_account(latest_books, std::nullopt, resolved);
+  const EffectiveOrder order = tax_order(*source.journal, source.account, latest_books);
+  TaxYear of_investors(latest_books, order, std::nullopt, resolved), of_account(latest_books, order, std::nullopt, resolved);
   for_each_entry(*source.journal, source.account, 1, latest_books.offset, [&](const Entry& entry) {
     of_investors.fold(entry);
-    of_account.fold(entry, with_one_owner(entry));
+    of_account.fold(entry, /*has_one_owner=*/true);
   });
   AccountGains year{resolved.label, latest_books.account.currency, std::move(of_account).result().gains};
   std::map<ProductId, GainComparison> products;

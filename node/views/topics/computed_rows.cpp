@@ -12,6 +12,7 @@ namespace {
 // Whether the change needs a new PnlUpdated. Income is not part of that event, and a corporate action also lists flat
 // subscriptions, which are skipped.
 bool changes_pnl_row(const LedgerChange& change) {
+  if (change.restates) return true;
   if (change.row) return changes_trading_pnl(line_of_row(change.kind, *change.row)) && change.row->amount() != Money{};
   if (const ConvertedRow* row = change.converted)
     return row->before != Quantity{} || row->after != Quantity{} || !row->receiver.empty();
@@ -86,7 +87,7 @@ void ComputedRows::book(const Message& event, const LedgerChange& change, std::v
     at = std::get<CashAttributed>(event).at;
   else if (change.converted)
     at = std::get<PositionsConverted>(event).at;
-  else if (change.cause != ChangeCause::cash_drift && change.product == holding.product && at >= marked_at)
+  else if (change.cause != ChangeCause::cash_drift && !change.restates && change.product == holding.product && at >= marked_at)
     std::tie(mark, marked_at) = std::pair(change.price, at);
   repricing_ = change.reprices && !repricing_;
   if (!repricing_) rows.emplace_back(row_of(holding, mark, at));

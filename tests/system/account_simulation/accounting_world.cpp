@@ -9,9 +9,12 @@
 #include "actors/programs.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/subscription/subscription.hpp"
 #include "actors/treasury/fees/price_doubt.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "market/lots/conversion.hpp"
 #include "messages/formats.hpp"
+#include "node/account/lot_keeper.hpp"
 #include "tests/system/account_simulation/generators.hpp"
 #include "tests/system/account_simulation/plan_generators.hpp"
 #include "tests/system/account_simulation/report_checks.hpp"
@@ -99,6 +102,13 @@ void AccountingWorld::finish() {
     reconcile();
   }
   finish_plans(*this);
+  for (const LotsReplayed& lots : replayed_lots(node_.journal(), node_.shard())) {
+    submit(lots);
+    const auto& state = node_.state<Subscription>(lots.subscription.symbol());
+    if (transferred_lots(state.lots, state.multiplier) != lots.lots)
+      violate("a late split gives the lots of one that is booked on time", lots.subscription, "has declined them");
+    log_.coverage.count("lots restated");
+  }
   const Money unposted = accrued_[""] + oracle_.in_dollars(accrued_[euro]);
   if (abs(oracle_.total_equity() - unposted - broker_.equity()) > conversion_tolerance)
     violate("the investors' equity adds up to the broker's", oracle_.total_equity(), "against", broker_.equity());

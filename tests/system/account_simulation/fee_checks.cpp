@@ -115,6 +115,7 @@ void FeeChecks::on_event(const Message& event) {
   if (const auto* shortfall = get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
     insolvent_since_[shortfall->investor] = shortfall->at;
   if (const auto* written = get_if<ShortfallWrittenOff>(&event)) written_off_ = *written;
+  track_leavers(event);
   if (!has_terms()) return;
   if (const auto* basis = get_if<FeeBasisRecorded>(&event)) on_fee_basis(*basis);
   if (std::holds_alternative<FeesAssessed>(event)) restated_ = {};
@@ -126,6 +127,36 @@ void FeeChecks::on_event(const Message& event) {
   const auto* closed = get_if<InvestorClosed>(&event);
   if (closed && closed->paid > Money{} && payers_.contains(closed->investor))
     check_charge(closed->investor, Occasion::charge, assessed_at_);
+}
+
+// An investor returns with an active subscription, or with a deposit that does more than cover a debt.
+void FeeChecks::track_leavers(const Message& event) {
+  if (const auto* started = get_if<InvestorClosingStarted>(&event)) leavers_.insert(started->investor);
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event); updated && updated->terms.active)
+    leavers_.erase(updated->investor);
+  const auto* flow = get_if<InvestorLedgerUpdated>(&event);
+  if (flow && flow->reason == LedgerReason::deposit && flow->amount > Money{} && leavers_.contains(flow->investor) &&
+      oracle_.equity(flow->investor) + flow->amount >= Money::whole(1))
+    leavers_.erase(flow->investor);
+}
+
+// Interest or a borrow fee that is posted within 45 days of a leaver's payout was their cost before it.
+bool FeeChecks::count_before_payout(const LedgerChange& posting) {
+  if (!AccrualOracle::is_accrual(posting) || posting.fact == 0 || !leavers_.contains(posting.investor) ||
+      !payers_.contains(posting.investor))
+    return false;
+  std::vector<Valuation>& all = payers_.at(posting.investor).valuations;
+  const auto payout = std::ranges::find_if(all, [&](const Valuation& one) {
+    return one.is_full_withdrawal && one.at <= posting.effective_at && posting.effective_at - one.at <= 45 * ns_per_day;
+  });
+  if (payout == all.end()) return false;
+  for (Valuation& later : all) {
+    if (later.at < payout->at) continue;
+    later.posted_until = std::max(later.posted_until, posting.effective_at);
+    if (!accruals_)
+      later.equity += as_long_double(posting.cash + posting.unpaid) * (posting.currency.empty() ? 1 : later.euro_rate);
+  }
+  return true;
 }
 
 void FeeChecks::on_backdated_transfer(const InvestorLedgerUpdated& flow) {
@@ -158,6 +189,7 @@ void FeeChecks::on_terms(const FeeTermsSet& set) {
 
 // A day's accruals count towards that same day's equity.
 void FeeChecks::on_change(const LedgerChange& change) {
+  if (count_before_payout(change)) return;
   if (change.investor == recipient() || change.effective_at == Time{} || (accruals_ && AccrualOracle::is_accrual(change))) return;
   Payer& payer = payers_[change.investor];
   const long double amount = as_long_double(change.cash + change.unpaid);
@@ -193,6 +225,10 @@ void FeeChecks::on_fee_basis(const FeeBasisRecorded& basis) {
          payers_.contains(row.investor) ? std::span(payers_.at(row.investor).valuations) : std::span<Valuation>())
       if (row.kind == FactKind::performance_fee && row.terms == FeeTermsChange::leaves && flow.at == basis.effective_at)
         flow.is_full_withdrawal = true;
+  for (const FeeBasis& row : basis.rows)
+    if (row.kind == FactKind::management_fee && row.rate == Ratio{} && leavers_.contains(row.investor) &&
+        basis.occasion == FeeOccasion::day_end)
+      payers_[row.investor].days_without_fee.insert(basis.effective_at);
   restated_.take(basis, one_cent, [&](const FeeBasis& row, Money cost) {
     if (row.kind != FactKind::provider_share || row.investor == recipient()) return;
     for (Valuation& later : payers_[row.investor].valuations)
@@ -214,7 +250,10 @@ FeeChecks::ExpectedFees FeeChecks::expected_of(InvestorId investor) const {
   for (Valuation valuation : payers_.at(investor).valuations) {
     const Time accrued_until =
         valuation.at + (valuation.awaits_closing_prices && valuation.occasion != Occasion::day_end ? -ns_per_day : 0);
-    if (accruals_) valuation.equity += accruals_->expected(investor, accrued_until, valuation.euro_rate);
+    if (accruals_)
+      valuation.equity += accruals_->expected(investor, std::max(accrued_until, valuation.posted_until), valuation.euro_rate);
+    if (valuation.occasion == Occasion::day_end && payers_.at(investor).days_without_fee.contains(valuation.at))
+      valuation.terms.management_rate = 0;
     expected.apply(valuation);
   }
   return expected;

@@ -50,11 +50,13 @@ class FeeChecks {
     // Whether the investor withdraws everything that can be paid.
     bool is_full_withdrawal = false;
     long double withdrawn = 0;  // withdrawals with this day as their value date; `equity` excludes them
+    Time posted_until{};        // after a leaver's payout, the accruals count up to the end of their last posting
   };
   struct Payer {
     long double performance_booked = 0;
     long double management_booked = 0;
     std::vector<Valuation> valuations{};
+    std::set<Time> days_without_fee{};  // the ends of the days after their closing
   };
   struct ExpectedFees;
 
@@ -62,6 +64,8 @@ class FeeChecks {
   void on_backdated_transfer(const InvestorLedgerUpdated& flow);
   void on_terms(const FeeTermsSet& set);
   void on_change(const LedgerChange& change);
+  void track_leavers(const Message& event);
+  bool count_before_payout(const LedgerChange& posting);
   void on_fee_basis(const FeeBasisRecorded& basis);
   Terms terms_of(InvestorId investor) const;
   ExpectedFees expected_of(InvestorId investor) const;
@@ -72,6 +76,7 @@ class FeeChecks {
   std::map<InvestorId, Payer> payers_;
   std::map<InvestorId, Terms> terms_;  // the empty investor id holds the default terms
   std::map<InvestorId, Time> insolvent_since_;
+  std::set<InvestorId> leavers_;
   ShortfallWrittenOff written_off_;  // the newest write-off
   RestatedFeeCosts restated_;
   bool charged_above_hurdle_ = false;

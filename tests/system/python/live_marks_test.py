@@ -248,6 +248,15 @@ class LiveMarks(DailyAccount):
         self.signal("ann", "long")
         self.until(lambda: self.broker.fills)
 
+    def test_a_deposit_after_a_night_off_shows_the_equity_at_the_present_price(self):
+        self.hold()
+        self.stack.kill()
+        self.go_to(1, 16)
+        self.stack.start()
+        self.await_problems()
+        # 100 shares have risen from 100 to 102.
+        self.assertIn("ann has 100,300.00 USD", self.command("investor", "deposit", "ann", 100))
+
     def miss_days(self, *days):
         """The broker process runs on without the node."""
         self.stack.node.kill()

@@ -407,6 +407,37 @@ class ClosedPeriods(Account):
         self.do("period", "export", "2026-03", "--out", "again")
         self.assertEqual(self.files("again"), self.files("march"))
 
+    def test_a_split_that_is_booked_after_a_sale_and_a_seal_corrects_the_lots_and_gains(self):
+        self.open()
+        self.bar("2025-11-03", SPY=100)
+        self.invest("ann", 10000)
+        self.bar("2025-12-17", SPY=50)
+        self.do("investor", "withdraw", "ann", 2000, "--immediate")
+        self.bar()
+        self.bar("2026-01-05")
+        self.do("period", "close", "2025", "--out", "sealed")
+        self.do("fact", "split", "SPY", "2:1", "--date", "2025-12-17", "--price", 100)
+
+        def holding():
+            return json.loads(self.do("statement", "ann", "--json"))["investors"][0]["subscriptions"][0]
+
+        self.eventually(lambda: holding()["realized"] == "0")
+        self.assertEqual((holding()["average_price"], holding()["unrealized"]), ("50", "0"))
+        [sale] = self.rows("gains", "ann", "--year", 2025)
+        self.assertEqual((sale["opened"], sale["gain"]), ("2025-11-03", "0"))
+        self.assertEqual(self.summary("ann", "2026")["realized_pnl"], -self.summary("ann", "2025")["realized_pnl"])
+        self.assertIn("late split", self.do("statement", "ann", "--period", "2026"))
+        self.do("period", "export", "2025", "--out", "again")
+        self.assertEqual(self.files("again"), self.files("sealed"))
+
+    def test_the_part_that_needs_immediate_is_no_more_than_what_is_available(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.do("investor", "deposit", "ann", 10000)
+        self.subscribe("idle", "ann", 10000)
+        self.do("fact", "charge", "1.31", "--investor", "ann")
+        self.assertRegex(self.do("statement", "ann"), r"available to withdraw +9,998\.69\nof which needs --immediate +9,998\.69")
+
     def test_bad_input_is_refused_with_its_remedy(self):
         self.open()
         self.bar("2026-03-02", SPY=100)

@@ -39,6 +39,36 @@ TEST_CASE("A departing investor's reserve is 1.5 times the expected cost, until 
   account.check_books();
 }
 
+TEST_CASE("A leaver pays the performance fee on what they gain in the end, and no management fee on their reserve") {
+  const std::int64_t cost = GENERATE(0, 500, 1'125);
+  CAPTURE(cost);
+  LeavingAccount account;
+  account.terms.borrow_rate = GENERATE(std::optional<Ratio>(), std::optional(Ratio::parse("0.03")));
+  account.account.awaits_postings = true;
+  account.configure();
+  account.at_real_broker();
+  account.set_fee(FactKind::performance_fee, "0.2");
+  account.set_fee(FactKind::management_fee, "0.02");
+  account.join("cy", 90'000);
+  account.signal("cy", -1);
+  account.days(30);
+  account.price("80");
+  account.close("cy");
+  REQUIRE(account.reserve("cy") > Money::whole(500));
+  const Money management_fee = account.got("cy", FactKind::management_fee);
+  account.days(10);
+  CHECK(account.got("cy", FactKind::management_fee) == management_fee);
+  if (cost == 0)
+    REQUIRE(account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")}).empty());
+  else
+    account.post(FactKind::borrow_fee, cost);
+  const Money gain = account.paid("cy") + account.equity("cy") - Money::whole(90'000);
+  const Money fee = -account.got("cy", FactKind::performance_fee);
+  CAPTURE(gain.text(), fee.text());
+  CHECK(abs(fee + fee + fee + fee - gain) < money("0.15"));  // 20 % of the gain before it
+  account.check_books();
+}
+
 TEST_CASE("A reserve that a debtor cannot cover is held back from the guarantor, and is not written off") {
   LeavingAccount account;
   account.account.guarantor = InvestorId("gus");
