@@ -1,5 +1,7 @@
 #include "node/core/control/control_server.hpp"
 
+#include <sys/socket.h>
+
 #include <boost/json.hpp>
 
 #include "actors/host/live/build_version.hpp"
