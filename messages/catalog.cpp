@@ -69,6 +69,11 @@ template <class Field>
   else key += '/' + key_part(field);
 }
 
+template <class Field>
+void append_key_part(std::string& key, const std::optional<Field>& field) {
+  if (field) append_key_part(key, *field);
+}
+
 template <class M, std::size_t Part = 0>
 void append_key(std::string& key, const void* message) {
   constexpr std::size_t position = key_position(M::about.key, Part, field_names<M>);
