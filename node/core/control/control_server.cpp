@@ -1,6 +1,7 @@
 #include "node/core/control/control_server.hpp"
 
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <boost/json.hpp>
 

@@ -53,6 +53,7 @@ class FactLists(BacktestTest):
 
     def test_funding_with_a_slightly_late_timestamp_is_booked_on_the_hour(self):
         """The entry at the open of 2 January pays nothing for that midnight."""
+        self.prices("x.csv", [100] * 7)
         for text in ("calc_time,funding_interval_hours,last_funding_rate\n1704153600007,8,0.002\n1704240000003,8,0.001\n",
                      '[{"symbol": "XUSDT", "fundingTime": 1704240000003, "fundingRate": "0.00100000000004", "markPrice": ""}]',
                      "Time,Contracts,Funding Rate\n2024-01-03 00:00:00,XUSDT Perpetual,0.1000%\n"):
