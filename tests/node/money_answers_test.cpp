@@ -2,6 +2,7 @@
 #include "node/client/command_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/command_intake.hpp"
+#include "node/storage/known_investors.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/node/story_node_access.hpp"
 

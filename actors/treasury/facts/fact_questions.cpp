@@ -43,9 +43,13 @@ std::string split_against_price(const TreasuryState& state, const AccountFact& s
   return price + " has not jumped since that date, as it would in " + split_text(split) + ". Check the product and the date";
 }
 
-std::string split_against_broker(const TreasuryState& state, const AccountFact& split) {
+// Trades since the effective time were in new shares, so only the position of that time changes.
+std::string split_against_broker(const TreasuryState& state, const AccountFact& split,
+                                 const std::optional<std::vector<FactHolder>>& holders) {
   const Quantity booked_position = accounting::net_position(present_holders(state, split.product));
-  const Quantity expected = Quantity::from_units(prorated_units(booked_position.units(), split.new_shares, split.old_shares));
+  const Quantity affected = holders ? accounting::net_position(*holders) : booked_position;
+  const Quantity expected =
+      booked_position - affected + Quantity::from_units(prorated_units(affected.units(), split.new_shares, split.old_shares));
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position && drift.product == split.product &&
         abs(booked_position + drift.quantity - expected) >= Quantity::whole(1))
@@ -81,7 +85,8 @@ std::string repeated_dividend(const TreasuryState& state, const AccountFact& div
 }  // namespace
 
 std::vector<std::string> plausibility_warnings_for(const TreasuryState& state, AccountFact fact,
-                                                   const std::optional<MarkCaptured>& mark) {
+                                                   const std::optional<MarkCaptured>& mark,
+                                                   const std::optional<std::vector<FactHolder>>& holders) {
   if (!has_plausibility_checks(fact.kind) || validate_fact(state, fact) || same_fact(state.facts, fact) != 0) return {};
   const HeldMarket& market = state.markets.at(fact.product);
   const MarkCaptured newest = mark && mark->at >= market.priced_at
@@ -90,7 +95,7 @@ std::vector<std::string> plausibility_warnings_for(const TreasuryState& state, A
   std::vector<std::string> warnings;
   try {
     if (fact.kind == FactKind::split)
-      warnings = {split_against_price(state, fact, newest), split_against_broker(state, fact)};
+      warnings = {split_against_price(state, fact, newest), split_against_broker(state, fact, holders)};
     else
       warnings = {dividend_against_price(state, fact, newest.price), repeated_dividend(state, fact)};
   } catch (const DecimalError&) {  // the treasury denies amounts that are out of range

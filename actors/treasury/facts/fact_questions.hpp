@@ -10,8 +10,9 @@ constexpr bool has_plausibility_checks(FactKind kind) {
 }
 
 // Returns the warnings. `fact` must have its effective time set. `mark` is the product's current price, which may be newer than
-// the treasury's.
+// the treasury's. `holders` are those at a past effective time.
 std::vector<std::string> plausibility_warnings_for(const TreasuryState& state, AccountFact fact,
-                                                   const std::optional<MarkCaptured>& mark);
+                                                   const std::optional<MarkCaptured>& mark,
+                                                   const std::optional<std::vector<FactHolder>>& holders = {});
 
 }  // namespace tally

@@ -62,10 +62,11 @@ std::string check_command_against_state(Message& command, AdmissionContext& cont
   return refusal_by_valuation(command, context);
 }
 
-void add_fact_warnings(const AccountFact& fact, AdmissionContext& context) {
+void add_fact_warnings(const BookFact& command, AdmissionContext& context) {
+  const AccountFact& fact = *command.fact;
   if (!context.journal || !context.market || !has_plausibility_checks(fact.kind)) return;
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
-  std::ranges::move(plausibility_warnings_for(treasury, fact, context.market->mark(fact.product)),
+  std::ranges::move(plausibility_warnings_for(treasury, fact, context.market->mark(fact.product), command.holders),
                     std::back_inserter(context.notes));
 }
 
@@ -146,7 +147,7 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
 
   if (context.journal) complete_command(command, context);
   if (fact) complete_fact(*fact, context);
-  if (fact) add_fact_warnings(*fact->fact, context);
+  if (fact) add_fact_warnings(*fact, context);
   if (const auto* assignment = get_if<ResolveDrift>(&command)) add_price_warning(*assignment, context);
   return std::nullopt;
 }

@@ -415,7 +415,7 @@ class ClosedPeriods(Account):
         self.do("investor", "withdraw", "ann", 2000, "--immediate")
         self.bar()
         self.bar("2026-01-05")
-        self.do("period", "close", "2025", "--out", "sealed")
+        self.do("period", "close", "2025", "--out", "sealed", "--allow-stale")
         self.do("fact", "split", "SPY", "2:1", "--date", "2025-12-17", "--price", 100)
 
         def holding():

@@ -251,6 +251,19 @@ TEST_CASE("The treasury keeps a bounded number of bookings, for a bounded time")
   CHECK(state.bookings.serials.begin()->first.number == bookings_kept_max + 2);
 }
 
+TEST_CASE("A late split that explains the broker's position is not flagged, although shares were sold since") {
+  UndoAccount a;
+  a.hold({{"ann", "100"}});
+  a.mark("100");
+  const AccountFact split = a.split(2, 1);
+  const std::vector<FactHolder> holders{{InvestorId("ann"), SubscriptionId("ann"), Quantity::whole(100)}};
+  a.mark("50");
+  a.trade("ann", "-100", "50");
+  a.rig.venue.trade_behind_our_back(a.product, Quantity::whole(100));
+  REQUIRE_FALSE(a.reconcile());
+  CHECK(plausibility_warnings_for(a.treasury(), split, {}, holders).empty());
+}
+
 TEST_CASE("A split that contradicts the price or the broker is flagged, and so is a huge or repeated dividend") {
   UndoAccount a;
   a.hold({{"ann", "57"}});
