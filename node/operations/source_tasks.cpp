@@ -14,7 +14,7 @@ void add_outage_task(SignalSourceId source, const AlertTriggered& outage, const 
   tasks.add(Code::SIGNALS_MAY_BE_LOST, source.text(),
             phrase("{} Positions are open in {}.", outage.text, first_names({holders.begin(), holders.end()})),
             phrase("Compare them with the source, and send a missed signal {}. {}",
-                   either("with `tally signal send`", "on the Strategies screen"),
+                   either("by hand (see `tally signal send --help`)", "on the Strategies screen"),
                    offer("If they agree", ActionKind::CONFIRM_POSITIONS, source)));
 }
 

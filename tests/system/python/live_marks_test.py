@@ -184,6 +184,7 @@ class LiveMarks(DailyAccount):
             self.signal("bob", "long")
             self.until(self.broker.open_orders)
         self.assertEqual(self.broker.orders[-1].quantity, 10000 // 109)
+        self.command("alert", "ack", "SIGNALS_MAY_BE_LOST", "ann")  # the node has slept since the entry
         self.assertIn("No problems", self.command("status"))
 
         self.go_to(7, 15)
