@@ -149,6 +149,10 @@ export interface AuditRow {
   cursor: string;
 }
 
+export interface BackupRecoveryKey {
+  key: string;
+}
+
 export interface BackupStatus {
   node: string;
   automatic: boolean;
@@ -156,6 +160,7 @@ export interface BackupStatus {
   same_disk: boolean;
   running: boolean;
   failing: boolean;
+  encrypted: boolean;
 }
 
 export type BookingKind = "deposit" | "withdrawal" | "fact" | "drift" | "fee" | "opening";
@@ -419,6 +424,10 @@ export interface ConfiguredProduct {
   problem: string;
 }
 
+export interface ConfirmedOwners {
+  fills: FillOwners[];
+}
+
 export interface ConsoleStatus {
   node: string;
   clustered: boolean;
@@ -559,6 +568,12 @@ export interface DriftRow {
   reason: string;
 }
 
+export interface DriftShare {
+  subscription: string;
+  quantity?: Decimal;
+  amount?: Decimal;
+}
+
 export interface DrillOffered {
   name: string;
   nodes: number;
@@ -669,6 +684,11 @@ export interface FeeTerms {
 }
 
 export type FillKind = "market" | "internal" | "drift" | "correction";
+
+export interface FillOwners {
+  fill: Whole;
+  shares: DriftShare[];
+}
 
 export interface FillRow {
   offset: Whole;
@@ -973,6 +993,11 @@ export interface LivePeriod {
   notes: string[];
 }
 
+export interface LoanKinds {
+  shorts: boolean;
+  leverage: boolean;
+}
+
 export interface Login {
   name: string;
   password: string;
@@ -986,6 +1011,28 @@ export interface LoginPolicy {
 export interface LoginReset {
   second_factor?: boolean;
   revoke_tokens?: boolean;
+}
+
+export interface LostFillRow {
+  fill: Whole;
+  at: Instant;
+  product: string;
+  quantity: Decimal;
+  price: Decimal;
+  basis: OwnerBasis;
+  is_estimate: boolean;
+  shares: DriftShare[];
+}
+
+export interface LostFillTable {
+  fills: LostFillRow[];
+  problem: string;
+  doubt: string;
+}
+
+export interface LostFillsAssigned {
+  assigned: number;
+  transfers: Whole[];
 }
 
 export interface LotRow {
@@ -1237,6 +1284,21 @@ export interface Overview {
   reconciled_at?: Instant;
   suspense: Decimal;
   open_orders: number;
+}
+
+export type OwnerBasis = "none" | "payments" | "equity" | "entry" | "exit" | "edited";
+
+export interface OwnerChoice {
+  fill: Whole;
+  investor?: string;
+  plan?: string;
+  source?: string;
+  shares?: DriftShare[];
+  later?: boolean;
+}
+
+export interface OwnerChoices {
+  choices?: OwnerChoice[];
 }
 
 export interface PartWeight {
@@ -1588,6 +1650,8 @@ export interface ProtectionView {
   margins: MarginRow[];
   guarantor?: string;
   allows_debt: boolean;
+  shares_shortfall: boolean;
+  denied: LoanKinds;
 }
 
 export interface ProviderShare {
@@ -1763,6 +1827,11 @@ export interface SecondFactorRemoval {
 }
 
 export type Severity = "info" | "warning" | "critical";
+
+export interface SharedShortfallChange {
+  base: string;
+  shared: boolean;
+}
 
 export type Side = "buy" | "sell";
 
