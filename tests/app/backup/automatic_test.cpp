@@ -8,6 +8,7 @@
 #include "files/time_text.hpp"
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
+#include "node/storage/users/user_log.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "tests/support/catch.hpp"
@@ -173,13 +174,13 @@ TEST_CASE_METHOD(BackedUpJournal, "Small pieces are merged, and a copy that ends
 }
 
 TEST_CASE_METHOD(BackedUpJournal, "A damaged copy is refused, and the next backup repairs it") {
-  encrypt_or_not();
+  const std::size_t at = GENERATE(1U, 2U, 3U);
+  if (at > 1) encrypt();
   for (const int day : {0, 1, 2}) {
     grow(data, 5);
     back_up(data, day);
   }
   const BackupCopy copy = newest();
-  const std::size_t at = GENERATE(1U, 2U, 3U);
   const fs::path file = at == 3 ? copy.directory() / "backup.json" : pieces().needed.at(at).file;
   SECTION("It is changed") { write_file_atomically(file, read_file(file).replace(20, 2, "??")); }
   SECTION("It is truncated") { fs::resize_file(file, fs::file_size(file) - 1); }
@@ -292,6 +293,7 @@ TEST_CASE("A file in the documented format decrypts, but not under another name 
 }
 
 TEST_CASE_METHOD(BackedUpJournal, "A new key encrypts the earlier copies too, and nothing plain is written at any moment") {
+  set_backup_folder(data, folder);
   for (const int day : {0, 31}) {
     grow(data, 5);
     back_up(data, day);
@@ -326,4 +328,20 @@ TEST_CASE_METHOD(BackedUpJournal, "An old key never restores older books in sile
   CHECK(restored_end(older) == 5);
   write_file_atomically(recovery_key_file(data), "");
   CHECK_THROWS_AS(back_up(data), Damaged);
+}
+
+TEST_CASE_METHOD(BackedUpJournal,
+                 "Only an encrypted backup restores the keys of second factors, whether it is automatic or full") {
+  encrypt_or_not();
+  grow(data, 5);
+  UserRecord enrolment;
+  enrolment.event = AuditEvent::second_factor_enabled;
+  enrolment.extension.second_factor = SecondFactorSecrets{"THE-TOTP-KEY"};
+  UserLog(data).append(backup_day(0), [&](const UserLog::Contents&) { return std::vector{enrolment}; });
+  if (GENERATE(true, false))
+    back_up(data);
+  else
+    make_backup(data, folder);
+  CHECK(restored_end() == 5);
+  CHECK(UserLog(other).read()->records.at(0)->extension.second_factor->totp_key == (key.empty() ? "" : "THE-TOTP-KEY"));
 }
