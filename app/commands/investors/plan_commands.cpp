@@ -1,6 +1,8 @@
 // `tally plan`: creates, changes and shows investment plans (model portfolios).
 #include "app/commands/investors/plan_commands.hpp"
 
+#include <ranges>
+
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"

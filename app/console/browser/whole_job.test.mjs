@@ -1,7 +1,9 @@
 // End-to-end browser test of a manager's workflow on a new account. The command line only starts the node and its console.
+import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { accessibility_problems, layout_problems } from './audit.mjs';
 import { confirm, eventually, fill, Fixture, log_in, password, press, shows, visit } from './fixture.mjs';
 import * as strategy from './strategy_steps.mjs';
 
@@ -153,4 +155,37 @@ test('A manager takes a new account from its first product to its first month en
   await shows(manager.locator('dl.figures'), /Open orders 1/);
   await manager.getByRole('link', { name: 'ACME' }).click();
   await shows(manager.getByRole('table', { name: 'Investors in ACME' }), /Ann Smith trend Long 15/);
+});
+
+test('A manager is asked who covers a shortfall, and can withdraw the choice', { timeout: 120_000 }, async (context) => {
+  const fixture = new Fixture();
+  await fixture.open();
+  context.after(() => fixture.end());
+  const manager = await first_operator(fixture);
+  const tally = (...args) => fixture.run(...args, '--data', 'data');
+  const denies_shorts = () => JSON.parse(tally('protection', 'show', '--json')).denied.shorts;
+  for (const name of ['bob', 'cy']) tally('investor', 'deposit', name, '10000');
+  tally(...'subscription add bob --investor bob --source desk --product SPY --capital 100 --risk 1 --leverage 1'.split(' '));
+
+  await visit(manager, 'investors/cy');
+  await press(manager, 'Add subscription…');
+  const dialog = manager.locator('dialog');
+  await fill(dialog, { 'Signal source': 'desk', 'Capital (': '8000' });
+  await dialog.getByLabel('Who covers a shortfall').selectOption('All investors');
+  assert.deepEqual([...(await layout_problems(manager)), ...(await accessibility_problems(manager))], []);
+  await press(dialog, 'Record this choice');
+  await dialog.getByRole('group', { name: 'Who covers a shortfall?' }).waitFor({ state: 'detached' });
+  assert.equal(denies_shorts(), false);
+  await press(dialog, 'Review…');
+  await press(dialog, 'Confirm subscription');
+  await dialog.waitFor({ state: 'detached' });
+
+  await visit(manager, 'risk');
+  await press(manager, 'Shared shortfall…');
+  await manager.getByLabel('Let all investors bear').uncheck();
+  await confirm(manager, {});
+  await manager.getByLabel('Who covers a shortfall').selectOption('Nobody: the account never sells short');
+  assert.equal(denies_shorts(), true);
+  await press(manager, 'Record this choice');
+  await eventually(async () => (/allowShort +false/.test(tally('risk', 'show')) ? '' : 'allowed'), 'short sales');
 });

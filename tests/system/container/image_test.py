@@ -83,7 +83,7 @@ class ImageTest(ProgramTest):
         self.assertEqual(json.loads(self.eventually(lambda: self.request(investors)))["rows"], before)
 
     def test_an_account_survives_a_stop_a_kill_and_the_loss_of_its_volume(self):
-        self.compose("run --rm -T node tally init --yes --backup /backups")
+        self.compose("run --rm -T node tally init --yes --share-shortfall yes --backup /backups")
         container = self.up("node")
         self.tally_in(container, "investor deposit bob 20000")
         self.compose("stop node")

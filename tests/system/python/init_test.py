@@ -36,12 +36,13 @@ class InitTest(ProgramTest):
 
 
 class WithoutBroker(InitTest):
-    def test_a_deposit_warns_if_its_decimal_point_may_be_a_thousands_separator(self):
+    def test_an_amount_is_refused_if_its_decimal_point_may_be_a_thousands_separator(self):
+        self.assertIn("Write 35000", self.run_tally("init", "--yes", "--deposit", "35.000").stderr)
         self.init()
-        self.assertIn("read as 35, not as 35000", self.run_tally("investor", "deposit", "bob", "35.000").stderr)
+        self.assertIn("Write 35000", self.run_tally("investor", "deposit", "bob", "35.000").stderr)
         for amount in ("35", "35.00", "1000.000"):
-            self.assertNotIn("read as", self.run_tally("investor", "deposit", "bob", amount).stderr)
-        self.assertEqual(self.investors()["bob"]["virtual_capital"], "1105")
+            self.tally("investor", "deposit", "bob", amount)
+        self.assertEqual(self.investors()["bob"]["virtual_capital"], "1070")
 
     def test_an_account_with_default_settings_trades_and_status_reflects_operator_actions(self):
         self.assertIn("tally init", self.run_tally("status").stderr)
@@ -82,7 +83,7 @@ class WithoutBroker(InitTest):
     def test_the_paper_account_takes_opening_positions_and_keeps_them_over_a_restart(self):
         self.write("opening.csv", "investor,cash,product,quantity,cost,date\nann,1000,DEMO,10,90,2024-01-02\n")
         self.assert_refused("--opening-balances opening.csv", 2, "tally investor import")
-        self.init()
+        self.init("--share-shortfall=yes")
         node = self.start_node("data")
         await_status(self)
         self.tally("investor", "import", "opening.csv", "--yes")

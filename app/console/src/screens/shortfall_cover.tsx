@@ -57,7 +57,8 @@ export function CoverQuestion({ shorts, leverage }: { shorts: boolean; leverage:
   );
   const choices = [close_out, everybody, ...guarantors, ...(denies_shorts ? [long_only] : [])];
   const [index, set_index] = useState(0);
-  const record = useRequest((key, chosen: number) => (choices[chosen] ?? close_out).send(key));
+  const chosen = choices[index] ?? close_out;
+  const record = useRequest((key, _label: string) => chosen.send(key)); // the label gives another choice another key
   if (!matters) return null;
   return (
     <fieldset className="plan-part">
@@ -72,10 +73,10 @@ export function CoverQuestion({ shorts, leverage }: { shorts: boolean; leverage:
           </option>
         ))}
       </select>
-      <button type="button" disabled={record.busy} onClick={() => void record.run(index)}>
+      <button type="button" disabled={record.busy} onClick={() => void record.run(chosen.label)}>
         Record this choice
       </button>
-      <p className="muted">{choices[index]?.effect}</p>
+      <p className="muted">{chosen.effect}</p>
       {record.problem && <ErrorNotice problem={record.problem} />}
       {record.answer?.notice && <NoticeBody of={record.answer.notice} />}
     </fieldset>
