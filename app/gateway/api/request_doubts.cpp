@@ -27,8 +27,9 @@ Doubts doubts_about_investors(Mirrors& mirrors, Symbol account, std::span<const 
 
 void refuse_doubtful_request(const RequestContext& context, Doubts doubts) {
   if (context.named.flag("as_typed")) return;
-  for (const char* field : {"amount", "capital", "deposit"}) {
-    const boost::json::value* amount = context.body.is_object() ? context.body.get_object().if_contains(field) : nullptr;
+  for (const char* field : {"/amount", "/capital", "/deposit", "/fact/broker_amount"}) {
+    std::error_code absent;
+    const boost::json::value* amount = context.body.find_pointer(field, absent);
     // A program may well compute 1.234, but it writes 1.500 as 1.5.
     if (amount && amount->is_string() && amount->get_string().ends_with('0'))
       std::ranges::move(doubts_about_amount(std::string(amount->get_string())), std::back_inserter(doubts));

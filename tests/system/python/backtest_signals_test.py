@@ -60,7 +60,7 @@ class SignalFiles(BacktestTest):
                                         ("finer", sorted(hours + [time.replace(":00:", ":30:") for time in hours]), True),
                                         ("closes", closes, False), ("events", events, False), ("dates", DAYS[:4], False)):
             with self.subTest(name):
-                self.write("signals.csv", f"ts_utc,product,direction\n{events[0]},X,1\n" +
+                self.write("signals.csv", f"ts_utc,product,direction\n{DAYS[0] if name == 'dates' else events[0]},X,1\n" +
                            "".join(f"{time},Y,{n % 2}\n" for n, time in enumerate(times)))
                 if is_refused:
                     self.assertIn("--signal-stamp", self.refusal(*arguments))

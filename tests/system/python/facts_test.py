@@ -179,7 +179,8 @@ class FactsTest(AccountTest):
         self.fails("fact import bad.csv --book", 3, "line 4")
         self.assertEqual([row["broker_cash"] for row in self.read("fact import good.csv")["facts"]], ["0", "50"])
         self.assertEqual(self.read("fact list"), [])
-        self.assertEqual(self.read("fact import good.csv --book")["booked"], 2)
+        self.fails("fact import good.csv --book", 3, "has not jumped")
+        self.assertEqual(self.read("fact import good.csv --book --as-typed")["booked"], 2)
         self.assertEqual(self.read("fact import good.csv --book")["booked"], 0)
         self.assertEqual(self.shares(2), {"ann": 50})
 

@@ -79,10 +79,11 @@ class FirstBacktest(ProgramTest):
         risen = bars.close > 100
         table = risen.astype(int).to_frame("direction")
         for signals, options, price in ((risen, {}, 110.01), (table, {}, 110.01), (table, {"signal_stamp": "open"}, 110.01),
-                                        (table, {"signal_stamp": "end"}, 100.01), (table.shift(freq="h"), {}, 110.01)):
+                                        (table, {"signal_stamp": "end"}, 100.01)):
             self.assertEqual(list(tallystick.backtest(bars=bars, signals=signals, options=options).trades.price), [price])
-        with self.assertRaisesRegex(tallystick.BacktestError, "signal_stamp"):
-            tallystick.backtest(bars=bars, signals=table.rename_axis("ts_utc"))
+        for signals in table.rename_axis("ts_utc"), table.shift(freq="h"):
+            with self.assertRaisesRegex(tallystick.BacktestError, "signal_stamp"):
+                tallystick.backtest(bars=bars, signals=signals)
         with self.assertRaisesRegex(TypeError, "Pass prices as bars="):
             tallystick.backtest(bars, signals=bars.iloc[:, 0] > 0)
         with self.assertRaisesRegex(ValueError, "row numbers"):

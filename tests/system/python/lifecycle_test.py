@@ -208,7 +208,7 @@ class Closing(Fund):
         self.run_line("fee set --performance 0.2 --to manager --period year")
         self.run_line("fact dividend SPY 1 --date 2026-03-04 --pay-date 2026-03-09")
         self.bar("2026-03-05", SPY=110)
-        self.assertIn("UNKNOWN_INVESTOR", self.refused("investor", "close", "anne", "--yes"))
+        self.assertIn("UNKNOWN_INVESTOR", self.refused("investor", "close", "zoe", "--yes"))
         self.assertIn("positions are still open", self.refused(*"investor close ann --yes --wait 0 --key close".split()))
         self.kill(self.node)
         self.open()
@@ -325,8 +325,8 @@ class Statements(Fund):
         self.do("investor", "name", "boss", "North Capital")
         for day, price in (("03-02", 140), ("03-03", 190), ("03-31", 230), ("04-01", 230)):
             self.bar("2026-" + day, SPY=price)
-        self.assertIn("earlier months are still open (2026-02)",
-                      self.run_tally(*"period close 2026-03 --data data".split()).stderr)
+        self.assertIn("earlier months are still open (2026-02)", self.refused("period", "close", "2026-03"))
+        self.run_line("period close 2026-03 --as-typed")
         march = self.json("statement ann --period 2026-03")
         shares = [Decimal(self.json(f"statement {name} --period 2026-03")["held_back"]) for name in ("ann", "boss")]
         self.assertEqual(sum(shares), 300)

@@ -128,12 +128,15 @@ class Notebook(ProgramTest):
                         filled_rows(bars, signals, options=options)
 
     def test_a_log_of_events_between_bars_keeps_its_times_and_every_event(self):
-        def rows(bars, *times):
+        def rows(bars, *times, **options):
             log = "time,direction\n" + "".join(f"{time},{1 - i % 2}\n" for i, time in enumerate(times))
-            return filled_rows(bars, self.write("signals.csv", log.replace("time", "ts_utc" if "T" in log else "date")))
+            return filled_rows(bars, self.write("signals.csv", log.replace("time", "ts_utc" if "T" in log else "date")),
+                               options=options)
         weeks = prices(pandas.date_range("2024-01-07", periods=20, freq="7D"))
-        self.assertEqual(rows(weeks, "2024-01-10", "2024-02-02", "2024-02-05"), [1, 4, 5])
-        self.assertIn("ends of the bars", self.printed.getvalue())
+        dates = "2024-01-10", "2024-02-02", "2024-02-05"
+        with self.assertRaisesRegex(tallystick.BacktestError, "ends of the bars"):
+            rows(weeks, *dates)
+        self.assertEqual(rows(weeks, *dates, signal_stamp="end"), [1, 4, 5])
         every_day = prices(pandas.date_range("2024-01-01", periods=30))
         times = "2024-01-05T03:10:00+09:00", "2024-01-09T11:12:00Z", "2024-01-09T15:13:00Z", "2024-01-20T16:14:00Z"
         fills = rows(every_day, *times)
@@ -215,15 +218,16 @@ class Notebook(ProgramTest):
         news = few.set_axis(pandas.to_datetime(["2024-03-04 10:17", "2024-03-04 22:00", "2024-03-05 13:00"]))
         closes = few.shift(freq="60min")
         for table, signals in ((bars, few), (bars, few.rename_axis(None)), (split, few.rename_axis("Datetime")), (split, rows),
-                               (bars, closes), (bars, closes.reset_index()), (bars, news),
-                               (bars.rename_axis("time"), news.rename_axis("time").reset_index()),
                                (bars.rename_axis("time"), few.rename_axis("time").reset_index()),
                                (split, rows.reset_index(drop=True)),
                                (bars.tz_localize("America/New_York"), few),
                                (split.assign(Date=bars.index.strftime("%d.%m.%Y")), few.rename_axis(None))):
             self.assertEqual(filled_rows(table, signals), [11, 33, 37])
-        self.assertEqual(filled_rows(bars, few.reset_index()), [10, 15, 36])
-        self.assertEqual(self.printed.getvalue().count("act at their times"), 1)
+        for signals, rows in ((closes, [11, 33, 37]), (closes.reset_index(), [11, 33, 37]), (news, [11, 33, 37]),
+                              (few.reset_index(), [10, 15, 36])):
+            with self.assertRaisesRegex(tallystick.BacktestError, "signal_stamp"):
+                filled_rows(bars, signals)
+            self.assertEqual(filled_rows(bars, signals, options={"signal_stamp": "end"}), rows)
         with self.assertRaisesRegex(tallystick.BacktestError, "no bar has the signal's timestamp 2024-03-04 15:00"):
             filled_rows(bars.drop(bars.index[5:7]), few)
 
@@ -266,17 +270,19 @@ class Notebook(ProgramTest):
             self.assertEqual(filled_rows(table, signals), after)
         for name in "ts_utc", "time":
             explicit = changes.tz_convert("UTC").rename_axis(name).reset_index()
-            self.assertEqual(filled_rows(bars, explicit), [row - 1 for row in after])
+            with self.assertRaisesRegex(tallystick.BacktestError, "signal_stamp"):
+                filled_rows(bars, explicit)
+            self.assertEqual(filled_rows(bars, explicit, options={"signal_stamp": "end"}), [row - 1 for row in after])
         self.assertEqual(self.printed.getvalue().count("each acts after its bar"), 9)
-        self.assertEqual(self.printed.getvalue().count("act at their times"), 2)
 
     def test_a_frame_acts_after_the_bars_of_a_download_even_without_its_first_rows(self):
         for step in "1D", "60min":
             bars = prices(pandas.date_range("2024-03-04", periods=30, freq=step, tz="UTC", name="ts_utc"))
             risen = (bars.Close > bars.Open) & (bars.Open > 1005)
             frame, after = risen.to_frame("direction"), rows_after_changes(risen)
-            for table, signals in ((bars, frame.iloc[5:]), (bars.iloc[3:], frame), (bars, frame.shift(freq=step))):
+            for table, signals in ((bars, frame.iloc[5:]), (bars.iloc[3:], frame)):
                 self.assertEqual(filled_rows(table, signals), after)
+            self.assertEqual(filled_rows(bars, frame.shift(freq=step), options={"signal_stamp": "end"}), after)
         of_yfinance = pandas.concat({"SPY": bars.rename_axis("Datetime")}, axis=1, names=["Ticker", "Price"]).swaplevel(axis=1)
         of_ccxt = bars.set_axis([int(time.timestamp()) * 1000 for time in bars.index]).rename_axis("timestamp")
         for table in of_yfinance, of_ccxt:

@@ -402,7 +402,7 @@ class ClosedPeriods(Account):
         self.assertEqual(self.summary("ann", "2026-03")["closing_equity"], 10500)
         self.assertEqual(self.summary("ann", "2026-04"), {"opening_equity": 10500, "closing_equity": 10500})
 
-        self.do("fact", "split", "SPY", "2:1", "--date", "2026-03-25", "--price", 84)  # too late for March
+        self.do("fact", "split", "SPY", "2:1", "--date", "2026-03-25", "--price", 84, "--as-typed")  # too late for March
         self.assertEqual(self.summary("ann", "2026-04")["opening_equity"], 10500)
         self.do("period", "export", "2026-03", "--out", "again")
         self.assertEqual(self.files("again"), self.files("march"))

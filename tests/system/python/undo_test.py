@@ -153,7 +153,7 @@ class Undo(Account):
             self.assertAlmostEqual(float(self.summary(investor, "2026")["closing_equity"]), 10600 - march - april, delta=0.03)
             self.assertNotRegex(self.cli(f"statement {investor}"), r"free cash +-")
 
-    def test_a_mistyped_split_causes_a_warning_in_a_terminal_a_script_and_the_api(self):
+    def test_a_mistyped_split_needs_confirmation_in_a_terminal_a_script_and_the_api(self):
         self.invest("ann", 5700)
         self.bar("2026-03-30", SPY=10)
         wrong = "fact split SPY 1:10 --date 2026-03-30"
@@ -163,7 +163,9 @@ class Undo(Account):
         self.serve("ada", "aud")
         body = {"fact": {"kind": "split", "product": "SPY", "new_shares": 1, "old_shares": 10}, "date": "2026-03-30"}
         self.assertIn("went from 100 to 10", self.ok("ada", "facts/preview", body))
-        self.assertIn("went from 100 to 10", self.cli(wrong))
+        self.assertEqual(self.request("ada", "facts", body)[0], 422)
+        self.assertIn("went from 100 to 10", self.refused(*wrong.split()))
+        self.cli(wrong + " --as-typed")
         self.bar("2026-04-01")
         self.cli("period close 2026-03 --allow-stale")
         sealed = self.cli("statement ann --period 2026-03 --format csv")
