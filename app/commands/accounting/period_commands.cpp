@@ -60,8 +60,10 @@ std::pair<PeriodSeal, bool> seal_period(const CommandLine& line, const PeriodOpt
   checked.check = reconcile_for_seal(*node, options.reason, line.producer());
   opened.journal = node->journal();
   ClosePeriod command = prepare_close(report_source(opened, line.where), options.period, checked);
-  if (const std::string warning = closing_warning({opened.journal.get(), opened.account}, options.period); !warning.empty())
-    settle_doubts(line, {warning}, "Close " + options.period + " anyway?");
+  if (const std::string warning = closing_warning({opened.journal.get(), opened.account}, options.period); !warning.empty()) {
+    std::cerr << "tally: warning: " << warning << ".\n";
+    if (!line.json && on_terminal() && is_person_typing()) require_typed_yes("close " + options.period + " anyway");
+  }
   command.key = key;
   command.by = by;
   require_booked(submit_once(*node, command, line.producer()).answer, command);

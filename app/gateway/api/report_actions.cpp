@@ -6,7 +6,6 @@
 #include <boost/json.hpp>
 
 #include "app/gateway/api/action.hpp"
-#include "app/gateway/api/request_doubts.hpp"
 #include "app/gateway/reads/target.hpp"
 #include "node/client/command_result.hpp"
 #include "node/client/reconciliation_result.hpp"
@@ -178,7 +177,6 @@ HttpAnswer close_period_response(RequestContext& context) {
   if (check != SealCheck{}) source.journal = journal.get();
   ClosePeriod command = prepare_close(source, input.period, {input.note.value_or(""), input.allow_stale.value_or(false), check});
   const std::string warning = closing_warning(source, input.period);
-  if (!warning.empty()) refuse_doubtful_request(context, {warning});
   command.key = fresh_key();  // a period closes once, which makes a retry safe
   command.by = OperatorId(context.who.name);
   require_booked(submit_once(*node, command, "console:" + context.who.name).answer, command);
@@ -208,14 +206,8 @@ std::vector<Action> report_actions() {
        nullptr, file, gains_response},
       {"GET", "/v1/verify_statement.py", "Download the script that checks a statement against its proof", Access::any_user,
        nullptr, file, verifier_response},
-      {"POST",
-       account + "/periods",
-       "Close a period and publish the root hash of its statements",
-       Access::operators,
-       type_of<PeriodToClose>(),
-       type_of<ClosedSeal>(),
-       close_period_response,
-       {as_typed_parameter()}},
+      {"POST", account + "/periods", "Close a period and publish the root hash of its statements", Access::operators,
+       type_of<PeriodToClose>(), type_of<ClosedSeal>(), close_period_response},
       {"POST", account + "/periods/preview", "Show the warnings about closing a period, and record nothing", Access::operators,
        type_of<PeriodToClose>(), type_of<ClosingPreview>(), preview_closing_response},
   };

@@ -325,8 +325,8 @@ class Statements(Fund):
         self.do("investor", "name", "boss", "North Capital")
         for day, price in (("03-02", 140), ("03-03", 190), ("03-31", 230), ("04-01", 230)):
             self.bar("2026-" + day, SPY=price)
-        self.assertIn("earlier months are still open (2026-02)", self.refused("period", "close", "2026-03"))
-        self.run_line("period close 2026-03 --as-typed")
+        self.assertIn("earlier months are still open (2026-02)",
+                      self.run_tally(*"period close 2026-03 --data data".split()).stderr)
         march = self.json("statement ann --period 2026-03")
         shares = [Decimal(self.json(f"statement {name} --period 2026-03")["held_back"]) for name in ("ann", "boss")]
         self.assertEqual(sum(shares), 300)

@@ -35,8 +35,7 @@ export function ClosePeriod({ close }: { close: () => void }): JSX.Element {
   const [reason, set_reason] = useState('');
   const [allow_stale, set_allow_stale] = useState(false);
   const request = useRequest(async (key, body: PeriodToClose): Promise<Outcome> => {
-    // The user confirms the preview, which shows every doubt.
-    const { seal, repeated } = await post_to_account<ClosedSeal>('/periods?as_typed=true', body, key);
+    const { seal, repeated } = await post_to_account<ClosedSeal>('/periods', body, key);
     const closed = `${period_title(seal.period)} ${repeated ? 'was already' : 'is'} closed`;
     const remarks = seal.note === body.note ? [] : [`Every statement has this note: ${seal.note}`];
     return outcome_of(`${closed}. Send this root hash to all investors in one message: ${seal.root}.`, remarks);
