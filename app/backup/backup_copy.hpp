@@ -23,7 +23,7 @@ struct BackupNote {
 
   Time at{};
   std::map<Symbol, Offset> committed{};
-  std::optional<std::string> folder{};  // of the node's automatic backups, or empty. Absent if the copy is in that folder
+  std::optional<std::string> folder{};  // of the node's automatic backups, or empty. Earlier releases omit it
 };
 
 std::string backup_note_text(const BackupNote& note);

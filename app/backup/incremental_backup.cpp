@@ -149,9 +149,9 @@ class CopyWriter {
 
   BackupReport write(const fs::path& folder, Time now) {
     const fs::path first = first_backup_series(data_, folder).string() + (key_.empty() ? "" : encrypted_series_mark + key_.id());
-    if (!key_.empty()) encrypt_plain_series(folder, first);
+    const std::exception_ptr unencrypted = key_.empty() ? nullptr : encrypt_plain_series(folder, first);
     first_series_that(first, std::bind_front(&CopyWriter::open_series, this));
-    if (const std::string automatic = backup_folder_of(data_); folder != automatic) copy_.note.folder = automatic;
+    copy_.note.folder = backup_folder_of(data_);
     copy_.note.at = Time{now.ns - now.ns % ns_per_s};
     const std::vector<BackupCopy> copies = copies_of_series(copy_.series, key_);
     for (const BackupCopy* monthly : first_of_each(retention_periods[0], copies))
@@ -166,15 +166,20 @@ class CopyWriter {
       throw;
     }
     remove_expired_copies();
+    if (unencrypted) std::rethrow_exception(unencrypted);
     return report_;
   }
 
  private:
-  void encrypt_plain_series(const fs::path& folder, const fs::path& first) const {
+  // Returns its failure, because an unreadable old file or a lack of room for a second series must not prevent a new copy.
+  std::exception_ptr encrypt_plain_series(const fs::path& folder, const fs::path& first) const try {
     const auto is_free = [](const fs::path& series) { return !fs::exists(series); };
     for (const fs::path& series : own_backup_series(data_, folder))
       if (!series.filename().string().contains(encrypted_series_mark) && !needs_another_key(series, {}))
         encrypt_series(data_, series, first_series_that(first, is_free), key_, progress_);
+    return nullptr;
+  } catch (const std::exception&) {
+    return std::current_exception();
   }
 
   // A copied or rolled-back data directory has the same node id as the original, but may lack entries that the series has.

@@ -70,7 +70,9 @@ RecoveryKey confirmed_recovery_key(const DataDirectory& data, const std::string&
                     const bool is_file = !key_file.empty() || looks_like_path(answer);
                     confirmed = is_file ? key_saved_in(typed_backup_path(answer), offered, data, folder) : RecoveryKey(answer);
                   });
-  if (!own.empty() && confirmed != own) std::cerr << "The key is replaced. Keep the old one for the earlier copies.\n";
+  if (!own.empty() && confirmed != own)
+    throw BadRequest("this node has another recovery key, which its earlier copies need. To replace it, move " +
+                     recovery_key_file(data).string() + " to a safe place first.");
   return confirmed;
 }
 

@@ -22,6 +22,7 @@ HttpAnswer create_recovery_key(RequestContext& context) {
 // It replaces no key, because a stolen login could then make the backups unreadable for their owner.
 HttpAnswer confirm_recovery_key(RequestContext& context) {
   account_from_path(context);
+  if (context.who.by_token) throw Forbidden("an API token cannot set the recovery key. Log in to the console with your password");
   const RecoveryKey key(parse_body<BackupRecoveryKey>(context).key);
   static std::mutex confirming;
   const std::lock_guard lock(confirming);

@@ -316,6 +316,18 @@ TEST_CASE_METHOD(BackedUpJournal, "A new key encrypts the earlier copies too, an
   CHECK(backup_folder_of(other) == folder);
 }
 
+TEST_CASE_METHOD(BackedUpJournal, "New entries are backed up although the earlier copies cannot be encrypted") {
+  grow(data, 5);
+  back_up(data);
+  encrypt();
+  grow(data, 5);
+  const std::function<void()> fail_once = [has_failed = false]() mutable {
+    if (!std::exchange(has_failed, true)) throw TryAgain("unreadable");
+  };
+  CHECK_THROWS_AS(add_backup_copy(data, folder, backup_day(1), fail_once), TryAgain);
+  CHECK(restored_end() == 10);
+}
+
 TEST_CASE_METHOD(BackedUpJournal, "An old key never restores older books in silence, and a damaged key makes no plain copy") {
   encrypt();
   grow(data, 5);

@@ -31,6 +31,15 @@ TEST_CASE("A restricted token cannot act as the operator who owns it") {
   CHECK(console.get("/v1/me", full.secret).status == 200);
 }
 
+TEST_CASE("An operator's token cannot lock the backups with a key of its own") {
+  RunningConsole console;
+  console.people.add("ada", Role::operator_, "", "correct horse", "test");
+  const std::string token = console.people.make_token("ada", {"script"}, "test").secret;
+  const HttpReply key = console.send_request("POST", "/v1/accounts/demo/backups/key", token, "{}");
+  REQUIRE(key.status == 200);
+  CHECK(console.send_request("POST", "/v1/accounts/demo/backups/encryption", token, key.body).status == 403);
+}
+
 TEST_CASE("A token that is created with a token expires no later, and has no other role") {
   RunningConsole console;
   console.people.add("ann", Role::investor, "ann", "correct horse", "test");

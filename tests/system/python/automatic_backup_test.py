@@ -5,6 +5,7 @@ import fcntl
 import json
 import os
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -53,7 +54,8 @@ class AutomaticBackups(ServiceTest):
         restore = ("restore", "--from=disk", "--recovery-key-file=key.txt")
         first = json.loads(self.tally(*restore, "--list", "--json"))[0]["copy"]
         self.assertIn(first, self.tally(*restore, "--verify", "--copy", first))
-        self.tally(*restore, "--data=b")
+        shutil.copytree(disk, self.folder / "download")
+        self.tally("restore", "--from=download", "--recovery-key-file=key.txt", "--data=b")
         self.assertIn("bob", self.tally("statement", "--data=b"))
         self.install("b")
         self.boot("b")
@@ -81,6 +83,7 @@ class AutomaticBackups(ServiceTest):
         for file in [*self.folder.glob("disk/**/*"), *self.folder.glob("full/**/*")]:
             self.assertTrue(file.is_dir() or file.read_bytes().startswith(b"tallystick-encrypted"), file)
 
+        self.assertIn("another recovery key", self.run_tally("backup", "--recovery-key-file=other.txt").stderr)
         self.write("typo.txt", key[::-1])
         for option, cause in (((), "is encrypted"), (("--recovery-key-file=other.txt",), "wrong recovery key"),
                               (("--recovery-key-file=typo.txt",), "mistyped"), (("--recovery-key-file", key), "cannot read")):

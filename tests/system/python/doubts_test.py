@@ -51,6 +51,7 @@ class Doubts(AccountTest):
         for path, body in (("commands", deposit), ("commands", {**deposit, "investor": "bob-lee", "amount": "1.500"}),
                            ("investors", {"name": "Bob Lea", "amount": "5"}),
                            ("withdrawals", {"investor": "bob-lee", "amount": "5000", "immediate": True}),
+                           ("facts", {"fact": {"kind": "account_charge", "broker_amount": "-1.200"}, "date": date(2)}),
                            ("facts", {"fact": {"kind": "dividend", "product": "SPY", "per_unit": "250"}, "date": date(2)})):
             with self.subTest(body):
                 status, text = self.request("ada", path, body)
