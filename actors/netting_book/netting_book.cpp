@@ -516,9 +516,8 @@ void advance_batches(const State& state, StopGate* gate, const Moment& moment, R
   if (!free) await_expiry(state, moment, out);
   const bool gathered = waited(moment) || forms_at_once(state) || (state.window && state.window->over);
   if (!gathered && !state.window) open_window(state, moment, out);
-  if (!gathered || awaits_signals(state, moment.now)) return;
-  if (free) return form_shared(state, gate, moment, back, out);
-  if (exits_may_bypass(state, moment.now)) form_bypass(state, gate, unshared + 1, moment, back, out);
+  if (gathered && free && !awaits_signals(state, moment.now)) form_shared(state, gate, moment, back, out);
+  if (gathered && exits_may_bypass(state, moment.now)) form_bypass(state, gate, unshared + 1, moment, back, out);
 }
 
 void advance_book(const State& state, const Moment& moment, Output& out) {

@@ -79,7 +79,7 @@ void AccountNode::make_time_steps() {
 
 // Before the signals, the wait is bounded in case the node fails meanwhile. After them, it lasts until the investors' groups
 // have assigned their slots.
-void AccountNode::await_signals(ProductId product, bool are_complete) {
+void AccountNode::await_signals(ProductId product, bool are_complete) try {
   constexpr std::int64_t wait_ns_max = 5 * ns_per_s;
   const Time now = time_->now();
   SignalsAwaited awaited{product, are_complete ? now : now + wait_ns_max};
@@ -90,6 +90,7 @@ void AccountNode::await_signals(ProductId product, bool are_complete) {
   if (steps_->crosses_at_open()) awaited.priced_after = now;
   if (live_marks_ && live_marks_->quotes().is_supported()) awaited.priced_after = market_.last_bar(product).closed_at;
   node_->submit(account(), {awaited}, name_);
+} catch (const std::invalid_argument&) {  // the account has left this node, so its signals are refused too
 }
 
 // Feeds one time step of bars to the built-in venue, including the bars' opens if the step needs them.

@@ -68,6 +68,10 @@ class StrategySet {
       say(members_[words_[spoken_].member].intents[words_[spoken_].place]);
   }
 
+  // Whether more than one of them may say something at next().
+  bool several_may_speak() const {
+    return members_.size() > 1 && spoken_ + 1 < words_.size() && words_[spoken_ + 1].at == words_[spoken_].at;
+  }
   // Calls look(const StrategyIntent&) for what speak() will say.
   template <class Look>
   void preview(Time moment, Look look) const {

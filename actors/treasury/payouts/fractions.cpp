@@ -140,7 +140,7 @@ bool lacks_session_price(const HeldMarket& market, Time now) {
 
 // Deadlines with the same time are merged.
 void await_session_price(const HeldMarket& market, TreasuryDraft& draft) {
-  constexpr std::int64_t poll_ns = 10 * ns_per_s;
+  const std::int64_t poll_ns = (lacks_session_price(market, draft.now()) ? 10 : 300) * ns_per_s;
   draft.set_deadline(std::string(fraction_deadline_prefix).append(market.terms.product.text()),
                      std::max(market.closure.opens_at, Time{(draft.now().ns / poll_ns + 1) * poll_ns}));
 }
@@ -250,15 +250,20 @@ bool has_waiting_fraction(const TreasuryState& state, InvestorId investor, Time 
   });
 }
 
-// A part that the rebalance drops may not be retired yet.
+// Any fraction may come to wait, because its part is not retired or sold yet, and its market may close meanwhile.
 void await_open_for_rebalances(TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
   std::set<ProductId> products;
   for (const auto& [number, rebalance] : state.plans.rebalances)
     for (const InvestorId investor : rebalance.investors)
-      for (const SubscriptionId subscription : state.accounts[state.account_index.at(investor)].subscriptions)
-        if (const SubscriptionBook& book = state.book_of(subscription); fraction_awaits_open(state, book, draft.now()))
-          products.insert(book.product);
+      for (const SubscriptionId subscription : state.accounts[state.account_index.at(investor)].subscriptions) {
+        const SubscriptionBook& book = state.book_of(subscription);
+        const Quantity position = stake_of(state, book).position;
+        if (position == Quantity{}) continue;
+        const HeldMarket& market = state.markets.at(book.product);
+        if (market.closure == MarketClosure{}) continue;
+        if (!can_be_sold(state, book) || beyond_whole_lots(market, position) != Quantity{}) products.insert(book.product);
+      }
   for (const ProductId product : products) await_session_price(state.markets.at(product), draft);
 }
 

@@ -228,8 +228,7 @@ TEST_CASE("The book's timers keep their remaining time if the clock is set back"
   SECTION("the age of the mid price") {
     set_back();
     book.wait_ms(5'001);
-    book.give({book.wish("a", "-40", "0", 2), book.wish("c", "0", "5")});
-    CHECK(book.approve(2) == Lines{"deadline mid:P#2 in 0"});
+    CHECK(book.give({book.wish("a", "-40", "0", 2), book.wish("c", "0", "5")}) == Lines{"deadline mid:2 in 0"});
   }
   SECTION("a stop that does not rest, and whose level is crossed") {
     const IntentCreated owner = book.wish("a", "0", "40");

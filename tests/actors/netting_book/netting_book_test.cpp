@@ -302,24 +302,16 @@ TEST_CASE("An order is cancelled once all that closes is filled and nobody wants
 }
 
 TEST_CASE("What risk judges is executed as it was judged, whatever is cancelled meanwhile") {
-  Book book;
-  book.define({});
+  Book book = Book::ready();
   book.give({book.wish("a", "0", "3"), book.wish("b", "0", "-2"), book.wish("c", "0", "1")});
 
   SECTION("while risk judges") {
     CHECK(book.give({book.cancel("b")}) == Lines{});
-    book.give({book.mid("100")});
     CHECK(book.give({book.approved(1)}) == Lines{"crossed BTC-USD#1 2 at 100 a=2 b=-2", "ordered BTC-USD#1 buy 2"});
   }
-  SECTION("while it waits for a mid") {
-    book.give({book.approved(1)});
-    CHECK(book.give({book.cancel("b")}) == Lines{});
-    CHECK(book.give({book.mid("100")}) == Lines{"crossed BTC-USD#1 2 at 100 a=2 b=-2", "ordered BTC-USD#1 buy 2"});
-  }
   SECTION("and where nobody wants the rest, its order is cancelled as it is given") {
-    book.give({book.approved(1)});
     CHECK(book.give({book.cancel("a"), book.cancel("c")}) == Lines{});
-    CHECK(book.give({book.mid("100")}) ==
+    CHECK(book.give({book.approved(1)}) ==
           Lines{"crossed BTC-USD#1 2 at 100 a=2 b=-2", "ordered BTC-USD#1 buy 2", "cancel BTC-USD#1"});
   }
 }

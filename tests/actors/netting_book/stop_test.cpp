@@ -97,14 +97,12 @@ TEST_CASE("An exit in the netting window is notified of a halt even without an o
   CHECK(book.give({stop(book)}) == Lines{notice("a#1=0")});
 }
 
-TEST_CASE("A halt returns the whole batch that waits for a mid price, because the risk check did not approve a part of it") {
+TEST_CASE("A halt returns an entry that waits for a mid price, and the other side then needs none") {
   Book book = Book::ready();
   book.wait_ms(60'000);
   book.give({book.wish("a", "0", "4"), book.wish("b", "0", "-2"), book.wish("c", "-1", "0")});
-  book.give({book.approved(1)});
   CHECK(book.give({stop(book, ScopeKind::subscription, "a")}) ==
-        (Lines{notice("a#1=0"), "returned BTC-USD#1 OPENINGS_STOPPED a#1=4", "returned BTC-USD#1 ASK_AGAIN b#1=-2 c#1=-1"}));
-  CHECK(book.state().open.empty());
+        (Lines{notice("a#1=0"), "returned BTC-USD#0 OPENINGS_STOPPED a#1=4", "formed BTC-USD#1 b#1:0/-2 c#1:-1/0"}));
 }
 
 TEST_CASE("A batch that is halted during its risk check is never ordered") {

@@ -26,6 +26,7 @@ class AccountingWorld {
   // Returns whether the account accepted it.
   bool command(Message command);
   bool submit(const Message& input);  // for inputs that the node generates itself
+  void restate_lots();                // as the node does after a late split
   // Books a fact by a command or a broker's report. The account must accept it, and must send no order because of it.
   void book(const AccountFact& fact, bool by_broker);
   void deliver_reports();

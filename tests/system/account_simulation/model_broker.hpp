@@ -68,7 +68,11 @@ class ModelBroker {
   // ---- the market
   Price price(ProductId product) const { return prices_.at(product); }
   void set_price(ProductId product, Price price) { market_.offer(product, prices_[product] = price, clock_); }
-  void close_market(ProductId product, const MarketClosure& closure) { market_.close(product, closure); }  // orders are queued
+  // Orders are queued meanwhile. The opening price values positions only once set_price() has published it.
+  void close_market(ProductId product, const MarketClosure& closure, Price opening_price) {
+    market_.close(product, closure);
+    market_.offer(product, opening_price, closure.opens_at);
+  }
   const MarketRecord& market() const { return market_; }
   bool is_within_stop_band(ProductId product, Price level) const;
   void remove_stop_band() { stop_band_percent_ = 0; }

@@ -66,8 +66,8 @@ void pass_night(World& world, Random& random) {
   refresh_price(world, product);
   const MarketClosure night{world.now(), world.now() + (2 + random.below(60)) * ns_per_s};
   world.report(MarketHoursReported{product, night, world.now()});
-  world.broker().close_market(product, night);
-  world.broker().set_price(product, scaled_price(world, product, 900 + random.below(200)));
+  const Price opening_price = scaled_price(world, product, 900 + random.below(200));
+  world.broker().close_market(product, night, opening_price);
   const bool signals_at_night = random.chance(50);
   if (signals_at_night) disagree();
   if (random.chance(50)) world.let_broker_catch_up();
@@ -75,7 +75,7 @@ void pass_night(World& world, Random& random) {
   world.advance(night.opens_at - world.now());
   if (!signals_at_night) disagree();
   world.advance(random.below(random.chance(80) ? ns_per_s : 10 * ns_per_s));
-  refresh_price(world, product);
+  world.set_price(product, opening_price);
   world.advance(ns_per_s);
 }
 

@@ -57,9 +57,8 @@ class NettingTest(BacktestTest):
             self.tally("subscription", "add", name, "--investor", "ann", "--source", name, "--product", "SPY", "--capital", 10200,
                        "--risk", 1, "--leverage", 1, "--stop-required", "false", "--data", "data")
 
-    def node_trades(self):
-        rows = json.loads(self.tally("table", "exec_report_history", "--json", "--data", "data"))
-        return sorted((row["fillId"].startswith("cross:"), row["side"].lower(), float(row["fillPrice"])) for row in rows)
+    def listed(self, noun):
+        return json.loads(self.tally(noun, "list", "--json", "--data", "data"))
 
     def test_a_backtest_crosses_at_the_next_open(self):
         self.write("bear.csv", f"date,direction\n{DAYS[4]},short\n")
@@ -78,7 +77,7 @@ class NettingTest(BacktestTest):
     def test_a_paper_account_crosses_like_the_backtest(self):
         self.start_account((ROOT / "cfg/backtests/account.yaml").read_text())
         self.tally("play", "--bars", "SPY=spy.csv", "--data", "data")
-        self.assertEqual(self.node_trades(), [(True, "buy", 90), (True, "sell", 90)])
+        self.assertEqual([float(row["cash"]) for row in self.listed("subscription")], [10200 + 100 * 90, 10200 - 100 * 90])
 
     def test_live_programs_of_different_speed_send_no_order(self):
         self.write("s.py", f"GO = {str(self.folder / 'go')!r}" + PROGRAM)
@@ -88,8 +87,8 @@ class NettingTest(BacktestTest):
         self.start_account(PROFILE + "service: {broker: simulated, syntheticBars: 1s}\n")
         self.write("go.new", time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 2)))
         (self.folder / "go.new").rename(self.folder / "go")
-        self.eventually(lambda: len(self.node_trades()) >= 2)
-        self.assertEqual([trade[:2] for trade in self.node_trades()], [(True, "buy"), (True, "sell")])
+        self.eventually(lambda: all(float(row["position"]) for row in self.listed("subscription")))
+        self.assertEqual(self.listed("order"), [])
 
 
 if __name__ == "__main__":

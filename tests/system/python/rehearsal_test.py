@@ -187,7 +187,7 @@ class DrillTest(ProgramTest):
                     mock.patch.multiple("tallystick.rehearsal.run", FAULT_FREE_STEPS=1, draw_faults=lambda *_: [fault]):
                 report = rehearse(programs, backtest, adapter, seed, 1)
                 self.assertTrue(report.passed, report.text(""))
-                self.assertEqual(report.fills, 2 if inject is exit_by_hand else 3)
+                self.assertEqual(report.fills, 1 if inject is exit_by_hand else 2)  # both entries share an order
 
     def test_an_account_rehearsal_fails_if_it_needs_the_operator_without_an_injected_fault(self):
         plan, place, refused = self.prepare(), MockBroker.place, []

@@ -23,6 +23,12 @@ struct ClubAccount : SavingAccount {
       if (holding.product == ProductId("C")) sum += holding.stake.position;
     return sum.text();
   }
+  void close_market_for_a_minute() { submit(MarketHoursReported{ProductId("C"), {rig.now, rig.now + 60 * ns_per_s}, rig.now}); }
+  void open_market_at(const char* opening_price) {
+    pass(30);
+    price("C", opening_price);
+    pass(60);
+  }
   Quantity sold() const {
     Quantity sum;
     for (const OrderCommanded& order : rig.all<OrderCommanded>())
@@ -48,28 +54,28 @@ TEST_CASE_METHOD(ClubAccount, "The other holders buy a leaver's fraction, or els
   check_settled();
 }
 
-TEST_CASE_METHOD(ClubAccount, "A fraction changes hands at a price from after the open, and its seller waits for it") {
+TEST_CASE_METHOD(ClubAccount, "A leaver's fraction waits for the open, so that no other holder bears its overnight gap") {
   found(500);
   run(WithdrawFunds{key(), cy, Money::whole(200), true});
-  REQUIRE(shares("cy") == "0.9");
-  submit(MarketHoursReported{ProductId("C"), {rig.now, rig.now + 60 * ns_per_s}, rig.now});
-  const bool leaves = GENERATE(true, false);
-  if (leaves) {
-    submit(CloseInvestor{key(), ada, cy});
-  } else {
-    submit(SetPlan{key(), ada, {PlanId("cash"), {holding("A", "0.01")}}});
-    submit(FollowPlan{key(), ada, cy, PlanId("cash")});
-    submit(RebalanceInvestors{key(), ada, {cy}});
-  }
-  pass(50);
-  CHECK(shares("cy") == "0.9");
-  rig.now = rig.now + 11 * ns_per_s;
-  price("C", "80");
-  pass(30);
-  CHECK(shares("cy") == "0");
+  close_market_for_a_minute();
+  submit(CloseInvestor{key(), ada, cy});
+  open_market_at("80");
+  CHECK(paid() == "72");
   CHECK(equity("dee") == Money::whole(904 + 500));
   CHECK(equity("eve") == Money::whole(464 + 500));
-  if (leaves) CHECK(paid() == "72");
+}
+
+TEST_CASE_METHOD(ClubAccount, "A rebalance waits for the open to settle the fractions of a dropped product") {
+  found(0);
+  submit(SetPlan{key(), ada, {club, {holding("C", "1")}}, PlanAction::change});
+  run(RebalanceInvestors{key(), ada, {}, club});
+  price("D", "1");
+  close_market_for_a_minute();
+  submit(SetPlan{key(), ada, {club, {holding("D", "1")}}, PlanAction::change});
+  REQUIRE(submit(RebalanceInvestors{key(), ada, {}, club}) == "");  // this venue sells the whole lots at once, for 100
+  open_market_at("80");
+  CHECK(holds("dee") == "1124 D, 0 free");
+  CHECK(holds("cy") == "272 D, 0 free");
 }
 
 TEST_CASE_METHOD(ClubAccount, "The seller alone bears the cost of an order that includes other holders' fractions") {
