@@ -102,13 +102,7 @@ void AccountingWorld::finish() {
     reconcile();
   }
   finish_plans(*this);
-  for (const LotsReplayed& lots : replayed_lots(node_.journal(), node_.shard())) {
-    submit(lots);
-    const auto& state = node_.state<Subscription>(lots.subscription.symbol());
-    if (transferred_lots(state.lots, state.multiplier) != lots.lots)
-      violate("a late split gives the lots of one that is booked on time", lots.subscription, "has declined them");
-    log_.coverage.count("lots restated");
-  }
+  restate_lots();
   const Money unposted = accrued_[""] + oracle_.in_dollars(accrued_[euro]);
   if (abs(oracle_.total_equity() - unposted - broker_.equity()) > conversion_tolerance)
     violate("the investors' equity adds up to the broker's", oracle_.total_equity(), "against", broker_.equity());
@@ -122,6 +116,16 @@ void AccountingWorld::finish() {
 }
 
 // ---- actions
+
+void AccountingWorld::restate_lots() {
+  for (const LotsReplayed& lots : replayed_lots(node_.journal(), node_.shard())) {
+    submit(lots);
+    const auto& state = node_.state<Subscription>(lots.subscription.symbol());
+    if (transferred_lots(state.lots, state.multiplier) != lots.lots)
+      violate("a late split gives the lots of one that is booked on time", lots.subscription, "has declined them");
+    log_.coverage.count("lots restated");
+  }
+}
 
 bool AccountingWorld::submit(const Message& input) {
   now_ = now_ + 1'000;

@@ -199,6 +199,7 @@ void split_shares(AccountingWorld& world, Random& random) {
   if (is_late) trade_before_split_is_booked(world, product, random);
   world.book(fact, true);
   world.oracle().check_shares(fact);
+  if (is_late) world.restate_lots();
   if (random.chance(50)) world.reconcile();  // at the old price, which the host must convert
   if (cancels_first && random.chance(50)) world.advance(2 * ns_per_s);
   world.set_splitting(false);
