@@ -272,7 +272,10 @@ std::vector<ProtectedPosition> protected_positions(const NettingBook::State& sta
 }
 
 const char* why_exit_needs_node(const NettingBook::State& state) {
-  if (!state.protection) return nullptr;
+  const auto waits = [](const NettingBook::Lane& lane) { return std::ranges::any_of(lane.waiting, netting::has_exit); };
+  const bool queues_orders = state.bounds && state.bounds->trades;
+  if (!state.protection)
+    return queues_orders && !state.open.empty() && waits(state.shared) ? "it waits behind another order" : nullptr;
   const StopBook& book = *state.protection;
   // If the level was crossed after hours, a long position's stop has not had a chance to trigger. A short position's stop may be
   // a stop-limit order whose limit the price has passed.
@@ -281,8 +284,7 @@ const char* why_exit_needs_node(const NettingBook::State& state) {
   };
   if (state.open.empty() && std::ranges::any_of(book.stops, has_failed))
     return "the price is beyond a protective stop that has not closed the position";
-  if (!state.bounds || !state.bounds->trades) return nullptr;
-  const auto waits = [](const NettingBook::Lane& lane) { return std::ranges::any_of(lane.waiting, netting::has_exit); };
+  if (!queues_orders) return nullptr;
   if (waits(state.withdrawals) || (waits(state.shared) && (!state.window || state.window->over))) {
     const bool was_refused = book.refused_until != Time{} && book.refused_until == state.closure.opens_at;
     return was_refused ? "the broker refused to queue it" : "it waits behind a protective stop or another order";

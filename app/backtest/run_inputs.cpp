@@ -40,11 +40,11 @@ void Run::take_signals(Time now) {
     return next_signal_ < config_.signals.size() && config_.signals[next_signal_].at <= time;
   };
   while (is_due_by(*began_)) ++next_signal_;
-  if (!is_due_by(now) || now < signals_wait_until_) return;
+  if (!is_due_by(now) || now < signals_wait_until_) return engine_.release_signals();
   const auto bar = std::ranges::upper_bound(chunk_->bars, now, {}, &BarObserved::closed_at);
   if (now != signals_wait_until_ && bar != chunk_->bars.end() && bar->opened_at < now) {
     signals_wait_until_ = bar->closed_at;
-    return;
+    return engine_.release_signals();
   }
   engine_.await_signals(senders_due_by(now));
   for (; is_due_by(now); ++next_signal_) send(config_.signals[next_signal_], now);

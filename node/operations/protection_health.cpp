@@ -78,6 +78,10 @@ void add_protection(ShardReading& reading, Symbol account, const MarketView& mar
       for (const auto& [product, position] : treasury.accounts[treasury.account_index.at(row.investor)].positions)
         condition.guarded.insert(product);
   std::erase_if(protection.margins, [](const MarginRow& row) { return row.status == MarginStatus::sufficient; });
+  reading.for_each<NettingBook>([&](Symbol product, const NettingBook::State& book) {
+    if (const char* reason = why_exit_needs_node(book)) condition.exits_needing_node.emplace(ProductId(product), reason);
+    if (book.protection) add_refused_stops(*book.protection, condition);
+  });
   if (protection.instructions.stops.empty()) return;
   protection.positions = position_stops(reading, account, marks);
   for (const PositionStop& row : protection.positions) {
@@ -85,10 +89,6 @@ void add_protection(ShardReading& reading, Symbol account, const MarketView& mar
     const bool is_crossed = row.distance && *row.distance <= Ratio{};  // and the resting stop has not filled
     if (is_watched || is_crossed) condition.guarded.insert(row.product);
   }
-  reading.for_each<NettingBook>([&](Symbol product, const NettingBook::State& book) {
-    if (const char* reason = why_exit_needs_node(book)) condition.exits_needing_node.emplace(ProductId(product), reason);
-    if (book.protection) add_refused_stops(*book.protection, condition);
-  });
   std::ranges::stable_sort(protection.positions, {}, [&](const PositionStop& row) {
     return std::tuple(!row.unrested_since, protection.instructions.stop_of(row.source) == nullptr, row.distance);
   });

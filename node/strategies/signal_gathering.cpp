@@ -22,7 +22,9 @@ std::shared_ptr<void> SignalGathering::begin_sending(std::size_t worker, Offset 
   sender.senders = std::move(senders);
   if (!has_open_step) {
     sender.evaluated = offset;
-    sender.is_late = false;
+    const auto now = std::chrono::steady_clock::now();
+    if (offset > newest_) std::tie(newest_, newest_at_) = std::pair(offset, now);
+    if (offset == newest_ && now - newest_at_ < evaluation_timeout) sender.is_late = false;
     evaluated_.notify_all();
   }
   if (sender.senders.empty()) return nullptr;

@@ -2,9 +2,10 @@
 //
 // A worker that has signals first waits until the others that trade the same products have evaluated that bar. If several sources
 // then signal in a product, its netting book awaits them all. A lone signal adds no journal entry, and a worker that misses its
-// short timeout is not waited for until it has caught up. Thread-safe.
+// short timeout is not waited for until it is on time again. Thread-safe.
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <functional>
 #include <map>
@@ -47,6 +48,8 @@ class SignalGathering {
   std::condition_variable evaluated_;
   std::vector<Participant> workers_;
   std::set<ProductId> awaited_;
+  Offset newest_ = 0;                                // that any worker has evaluated
+  std::chrono::steady_clock::time_point newest_at_;  // when the first one had
 };
 
 }  // namespace tally

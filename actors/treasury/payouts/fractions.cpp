@@ -197,8 +197,10 @@ bool holds_unsellable_position(const TreasuryState& state, const SubscriptionBoo
   return stake_of(state, book).position != Quantity{} && !can_be_sold(state, book);
 }
 
+// A suspended product may get no price for months, so a stale mark ends the wait.
 bool fraction_awaits_open(const TreasuryState& state, const SubscriptionBook& book, Time now) {
-  return holds_unsellable_position(state, book) && lacks_session_price(state.markets.at(book.product), now);
+  return holds_unsellable_position(state, book) && lacks_session_price(state.markets.at(book.product), now) &&
+         !is_mark_stale(state, book.product, now);
 }
 
 // Holds the payout if one of these subscriptions' fractions could be settled but for its price.

@@ -1,4 +1,5 @@
 // The price at which opposite intents are crossed, and which intents are netted together.
+#include "actors/netting_book/protection.hpp"
 #include "tests/actors/netting_book/book.hpp"
 #include "tests/support/catch.hpp"
 
@@ -75,6 +76,16 @@ TEST_CASE("An exit in a closed market is sent at once, although an opposite entr
   book.give({book.wish("a", "0", "5"), book.wish("b", "0", "-2")});
   book.give({book.wish("c", "-5", "0")});
   CHECK(book.give({book.approved(1)}) == Book::Lines{"ordered BTC-USD#1 sell 7"});
+}
+
+TEST_CASE("An exit that waits overnight behind an opposite exit is reported as needing a node") {
+  Book book = book_at_close();
+  book.give({InstrumentReported{book.product(), {}, {}, {}, {}, {}, {}, true, "", book.now}});
+  book.give({book.wish("a", "-5", "0")});
+  book.give({book.approved(1)});
+  CHECK(why_exit_needs_node(book.state()) == nullptr);
+  book.give({book.wish("b", "3", "0")});
+  CHECK(why_exit_needs_node(book.state()) != nullptr);
 }
 
 TEST_CASE("A batch that is approved after its market has closed is not crossed") {

@@ -49,5 +49,8 @@ TEST_CASE_METHOD(GatheredWorkers, "A lone signal is not held, and a hung strateg
   CHECK(delay_of_signal(2) < std::chrono::milliseconds(400));
   CHECK(delay_of_signal(3) < std::chrono::seconds(2));
   CHECK(delay_of_signal(4) < std::chrono::milliseconds(400));
+  std::this_thread::sleep_for(std::chrono::milliseconds(510));
+  evaluate(1, 4);  // it works, but is too slow to wait for
+  CHECK(delay_of_signal(5) < std::chrono::milliseconds(400));
   CHECK(recorded.empty());
 }

@@ -65,6 +65,18 @@ TEST_CASE_METHOD(ClubAccount, "A leaver's fraction waits for the open, so that n
   CHECK(equity("eve") == Money::whole(464 + 500));
 }
 
+TEST_CASE_METHOD(ClubAccount, "A leaver's cash does not wait for ever for the price of a suspended product") {
+  found(500);
+  run(WithdrawFunds{key(), cy, Money::whole(200), true});
+  run(DepositFunds{key(), cy, Money::whole(5)});
+  close_market_for_a_minute();
+  submit(CloseInvestor{key(), ada, cy});
+  REQUIRE(treasury().payouts.at(cy).hold == Code::MARKET_CLOSED);
+  rig.now = rig.now + 6 * ns_per_day;
+  pass(20);
+  CHECK((!treasury().payouts.contains(cy) || treasury().payouts.at(cy).hold != Code::MARKET_CLOSED));
+}
+
 TEST_CASE_METHOD(ClubAccount, "A rebalance waits for the open to settle the fractions of a dropped product") {
   found(0);
   submit(SetPlan{key(), ada, {club, {holding("C", "1")}}, PlanAction::change});
