@@ -200,12 +200,12 @@ void read_limits(YamlSection limits, YamlSection picker, Profile& profile) {
   if (const auto wrong = invalid_equity_limit(profile.equity_limits)) limits.refuse(camel_case(wrong->field), wrong->why);
   limits.fill_optional(out, {"open_positions_max", "sell_requires_long", "allow_short", "reserve_on_open", "reservation_ttl_ms"});
   limits.finish();
-  // Only keys that the profile itself sets are a choice that all investors share a shortfall.
-  profile.account.needs_cover = {!picker.has("allowShort"), out.leverage_max <= Ratio::whole(1)};
-  if (!limits.has("leverageMax")) out.leverage_max = profile.equity_limits.gross_notional_fraction_max;
   picker.optional("maxOpenPositions", out.open_positions_max);
   picker.optional("sellRequiresLong", out.sell_requires_long);
   picker.optional("allowShort", out.allow_short);
+  // Only keys that the profile itself sets are a choice that all investors share a shortfall.
+  profile.account.needs_cover = {!picker.has("allowShort") || !out.allow_short, out.leverage_max <= Ratio::whole(1)};
+  if (!limits.has("leverageMax")) out.leverage_max = profile.equity_limits.gross_notional_fraction_max;
   picker.optional("reserveOnOpen", out.reserve_on_open);
   picker.optional("reservationTtlMs", out.reservation_ttl_ms);
   if (picker.has("key")) profile.picker_key = picker.value<PickerKey>("key");   // older profiles do without it
@@ -393,7 +393,7 @@ Profile profile_of(YamlSection top) {
   const NettingSettings netting = read_netting(top.optional_section("netting"));
   read_products(top, netting, profile);
   read_limits(top.optional_section("limits"), top.optional_section("tradepicker"), profile);
-  if (shares_shortfall) profile.account.needs_cover = {!*shares_shortfall && profile.limits.allow_short, !*shares_shortfall};
+  if (shares_shortfall) profile.account.needs_cover = {!*shares_shortfall, !*shares_shortfall};
   if (top.has("budgets")) profile.budgets = read_budgets(top.section("budgets"));
   read_dedupe(top.optional_section("dedupe"), profile);
   read_supervision(top.optional_section("supervision"), profile.supervision);

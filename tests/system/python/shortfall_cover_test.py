@@ -52,6 +52,13 @@ class ShortfallCover(lifecycle_test.Fund):
         self.ok("ada", "shared-shortfall", {"base": json.loads(self.ok("ada", "config"))["version"], "shared": False})
         self.assertEqual(self.entry("long"), 0)
 
+    def test_forbidding_shorts_in_the_profile_is_no_choice_to_share_their_losses(self) -> None:
+        self.open_club([("  allowShort: true", "  allowShort: false")])
+        self.run_line("investor deposit bob 100000")
+        self.run_line(f"subscription add cy --investor cy --source desk {TERMS} --leverage 1")
+        self.run_line("risk set allowShort=true")
+        self.assertEqual(self.entry("short"), 0)
+
     def test_a_plan_lends_nothing_unasked_and_a_person_is_asked_once(self) -> None:
         self.open_club(NO_CHOICE)
         self.run_line("investor deposit bob 100000")
