@@ -46,11 +46,12 @@ LotCounts level_lots(const std::vector<Claim>& claims, std::int64_t lots, bool a
     ((total >= lots) == adds ? low : high) = price;
   }
   LotCounts traded;
+  std::int64_t left = lots;
   for (const Int128 price : {adds ? high : low, adds ? low : high})  // the second one breaks the ties
     for (const Claim& claim : claims) {
-      const std::int64_t more = std::min(traded_at(claim, price) - traded[claim.subscription], lots);
+      const std::int64_t more = std::min(traded_at(claim, price) - traded[claim.subscription], left);
       traded[claim.subscription] += more;
-      lots -= more;
+      left -= more;
     }
   std::erase_if(traded, [](const auto& row) { return row.second == 0; });
   return traded;
@@ -85,6 +86,13 @@ bool LostOrder::is_nearby(const LostFill& other) const {
 
 bool LostOrder::is_sibling(const LostFill& other) const {
   return other.product == fill.product && is_nearby(other) && !is_own(other);
+}
+
+bool LostOrder::has_opposite_trade() const {
+  return std::ranges::any_of(fills, [&](const LostFill& other) {
+    return other.product != fill.product && std::abs(other.at - at) <= same_decision_ns &&
+           sign(other.quantity) != sign(fill.quantity);
+  });
 }
 
 const Booking* LostOrder::assignment_of(const LostFill& other) const {

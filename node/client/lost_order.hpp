@@ -27,6 +27,7 @@ struct LostOrder {
   bool is_own(const LostFill& other) const;
   bool is_nearby(const LostFill& other) const;   // on the same side, and close enough in time to be of the same decision
   bool is_sibling(const LostFill& other) const;  // nearby, and of another order in the same product
+  bool has_opposite_trade() const;               // as close in time, in another product
   Quantity quantity_of(std::int64_t lots) const { return Quantity::from_units(lot.units() * lots); }
   std::int64_t lots_in(Quantity quantity) const { return static_cast<std::int64_t>(abs(quantity).units() / lot.units()); }
   std::int64_t lots_worth(Money value) const;

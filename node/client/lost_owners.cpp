@@ -99,6 +99,8 @@ class OwnerSearch {
 // The broker's cash that no recorded payment explains. A withdrawal that is under way can only be recorded after its sales. Less
 // than a hundredth of the order, such as interest, cannot have given it another owner.
 std::string missing_payment_text(const LostOrder& order) {
+  if (has_uncompared_trade(order.context.reading(), order.context.account))
+    return "The cash has not been compared with the broker since the last trade, so a payment may be missing. Reconcile first.";
   const ReconciliationState& state = order.context.reading().state<Reconciliation>(order.context.account);
   const std::optional<Money> excess = reconciling::unrecorded_cash(state);
   if (!excess) return "";
@@ -128,6 +130,12 @@ ProposedOwners of_one_investor(const LostOrder& order, InvestorId investor, std:
 
 }  // namespace
 }  // namespace restoring
+
+bool has_uncompared_trade(ShardReading& reading, Symbol account) {
+  const ReconciliationState& state = reading.state<Reconciliation>(account);
+  return state.is_restoring() && state.balance &&
+         std::ranges::any_of(state.positions, [](const auto& line) { return !line.first.empty() && line.second.moved; });
+}
 
 ProposedOwners propose_owners(const LostFill& fill, const OwnerChoice& choice, AdmissionContext& context) {
   if (choice.shares) return {OwnerBasis::edited, *choice.shares};

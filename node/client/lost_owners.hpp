@@ -31,6 +31,9 @@ struct ProposedOwners {
   std::string doubt{};               // set if a missing payment may have given the fill other owners
 };
 
+// Whether a trade since the last reconciliation hides a missing payment.
+bool has_uncompared_trade(ShardReading& reading, Symbol account);
+
 // The fill must be the oldest open one of its product.
 ProposedOwners propose_owners(const LostFill& fill, const OwnerChoice& choice, AdmissionContext& context);
 

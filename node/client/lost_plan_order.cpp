@@ -94,6 +94,12 @@ struct Holder {
   std::int64_t held;
 };
 
+struct PaidTrades {
+  LotCounts weights{};
+  LotCounts lots{};                // as the rule gives them; empty if the weights are only the amounts
+  std::int64_t score = INT64_MAX;  // the distance from the order, with a handicap
+};
+
 // Runs the allocation rule for the holders, with the books from before the lost decision.
 class LostResize {
  public:
@@ -102,6 +108,7 @@ class LostResize {
     for (const LostFill& other : order.fills) {
       const Booking* booking = other.at <= order.at && !order.is_own(other) ? order.assignment_of(other) : nullptr;
       if (!booking) continue;
+      if (order.is_nearby(other) && booking->rows.size() == 1) in_decision_.insert(booking->rows.begin()->first.first);
       if (order.is_nearby(other) && other.product != order.fill.product) {
         before_.take_out(*booking);
         continue;
@@ -120,20 +127,17 @@ class LostResize {
 
   ResizeEstimate estimate() const {
     if (holders_.empty()) return {};
-    const auto distance = [&](const LotCounts& lots) { return order_.distance_from(sum_of_lots(lots)); };
     LotCounts ruled, targets;
     for (const Holder& holder : holders_) {
       const std::int64_t target = targets[holder.subscription] = rebalanced_lots(holder);
       ruled[holder.subscription] = std::max<std::int64_t>(adds_ ? target - holder.held : holder.held - target, 0);
     }
-    const std::vector<LotCounts> paid = lots_for_payments();
-    const auto nearest = std::ranges::min_element(paid, {}, distance);
-    if (nearest != paid.end() && distance(*nearest) <= 2 * distance(ruled))
-      return {{divide(*nearest, *nearest, false), distance(*nearest)}, true};
-    if (const LotCounts fees = lots_for_fees(); !fees.empty() && distance(fees) <= distance(ruled))
-      return {{divide(fees, fees, false), distance(fees)}, true};
-    if (const LotCounts deposits = due_deposits(); distance(ruled) > order_.size / 2 && !deposits.empty())
-      return {{divide(deposits, {}, false), order_.size}, true};
+    const PaidTrades paid = closest_payments();
+    // A payment is a known cause. A rebalance is a guess, which must fit much better unless the decision both bought and sold.
+    const std::int64_t tolerated =
+        order_.has_opposite_trade() ? distance(ruled) - 1 - order_.size / 4 : 2 * distance(ruled) + (adds_ ? 0 : late_handicap());
+    if (!paid.weights.empty() && paid.score <= tolerated)
+      return {{divide(paid.weights, paid.lots, false), paid.lots.empty() ? 1 + paid.score : distance(paid.lots)}, true};
     return {{divide(targets, ruled, true), distance(ruled)}, false};
   }
 
@@ -180,31 +184,41 @@ class LostResize {
     if (payment.is_in_books) state.unallotted += payment.amount;
   }
 
-  // An earlier day's deposit was spent by the first purchases after it.
-  bool may_have_caused(const NearbyPayment& payment) const {
+  bool has_traded_since(const NearbyPayment& payment) const {
     const auto traded = traded_at_.find(payment.investor);
-    return (payment.amount > Money{}) == adds_ && (payment.delay_ns >= 0 || traded == traded_at_.end() ||
-                                                   traded->second < start_of_day(before_.books, order_.at) + payment.delay_ns);
+    return traded != traded_at_.end() && traded->second >= start_of_day(before_.books, order_.at) + payment.delay_ns;
   }
 
-  // The trades for each payment alone, and for the nearest two, three and so on together.
-  std::vector<LotCounts> lots_for_payments() const {
-    std::vector<LotCounts> alone, together;
-    std::map<InvestorId, std::vector<NearbyPayment>> by_investor;
-    for (const NearbyPayment& payment : payments_) {
-      if (!may_have_caused(payment)) continue;
-      by_investor[payment.investor].push_back(payment);
-      alone.emplace_back();
-      together.push_back(together.empty() ? LotCounts{} : together.back());
-      for (const Holder& holder : holders_) {
-        if (holder.investor != payment.investor) continue;
-        alone.back()[holder.subscription] = lots_for(holder, {payment});
-        together.back()[holder.subscription] = lots_for(holder, by_investor[payment.investor]);
+  std::int64_t distance(const LotCounts& lots) const { return order_.distance_from(sum_of_lots(lots)); }
+
+  std::int64_t late_handicap() const { return 1 + order_.size / 10; }
+
+  // Tries each payment alone, the nearest two, three and so on together, and the unpaid fees. If the rule's trades are far from
+  // the order, the payments that were due divide it by their amounts.
+  PaidTrades closest_payments() const {
+    PaidTrades best;
+    const auto offer = [&](const LotCounts& lots, std::int64_t handicap) {
+      if (sum_of_lots(lots) > 0 && distance(lots) + handicap < best.score) best = {lots, lots, distance(lots) + handicap};
+    };
+    for (const bool together : {false, true}) {
+      std::map<InvestorId, std::vector<NearbyPayment>> by_investor;
+      LotCounts lots;
+      for (const NearbyPayment& payment : payments_) {
+        // An earlier day's deposit was spent by the first purchases after it.
+        if ((payment.amount > Money{}) != adds_ || (payment.delay_ns < 0 && has_traded_since(payment))) continue;
+        if (!together) {
+          by_investor.clear();
+          lots.clear();
+        }
+        by_investor[payment.investor].push_back(payment);
+        for (const Holder& holder : holders_)
+          if (holder.investor == payment.investor) lots[holder.subscription] = lots_for(holder, by_investor[payment.investor]);
+        offer(lots, payment.delay_ns > 0 ? late_handicap() : 0);
       }
     }
-    alone.append_range(together);
-    std::erase_if(alone, [](const LotCounts& lots) { return sum_of_lots(lots) == 0; });
-    return alone;
+    offer(lots_for_fees(), 0);
+    if (const LotCounts due = due_payments(); !due.empty() && order_.size / 4 < best.score) best = {due, {}, order_.size / 4};
+    return best;
   }
 
   std::int64_t lots_for(const Holder& holder, const std::vector<NearbyPayment>& payments) const {
@@ -243,17 +257,18 @@ class LostResize {
     return lots;
   }
 
-  // The deposits in cents, if they can have paid for the order although the rule buys other products with them.
-  LotCounts due_deposits() const {
+  // In cents. They are dated no later than the order, or its decision has already traded for them. Empty if they are too small.
+  LotCounts due_payments() const {
     LotCounts cents;
-    std::int64_t affordable = 0;
+    std::int64_t covered = 0;
     for (const Holder& holder : holders_)
       for (const NearbyPayment& payment : payments_)
-        if (adds_ && payment.investor == holder.investor && payment.delay_ns <= 0 && may_have_caused(payment)) {
-          cents[holder.subscription] += static_cast<std::int64_t>(payment.amount.units() / one_cent.units());
-          affordable += std::min(order_.lots_worth(payment.amount), capacity_of(holder));
+        if (payment.investor == holder.investor && (payment.amount > Money{}) == adds_ && !has_traded_since(payment) &&
+            (payment.delay_ns <= 0 || in_decision_.contains(holder.investor))) {
+          cents[holder.subscription] += static_cast<std::int64_t>(abs(payment.amount).units() / one_cent.units());
+          covered += std::min(order_.lots_worth(abs(payment.amount)), capacity_of(holder));
         }
-    return affordable >= order_.size ? cents : LotCounts{};
+    return covered >= order_.size ? cents : LotCounts{};
   }
 
   std::int64_t rebalanced_lots(const Holder& holder) const {
@@ -327,6 +342,7 @@ class LostResize {
   std::vector<NearbyPayment> payments_;
   std::vector<Holder> holders_;
   std::map<std::pair<SignalSourceId, ProductId>, SourceDirection> sources_;
+  std::set<InvestorId> in_decision_;      // the sole owners of the nearby fills
   std::set<InvestorId> moved_;            // a lost step may have moved their capital
   std::map<InvestorId, Time> traded_at_;  // their last lost trade on the order's side
 };

@@ -169,8 +169,12 @@ SourceFollowers followers_of(const LostOrder& order, SignalSourceId source) {
 
 // Once the source is open, only a further order of the same entry adds to positions, and only outsiders join it by a signal.
 EntryEstimate estimate_entry(const LostOrder& order, SourceFollowers followers) {
-  const bool continues =
-      std::ranges::any_of(order.fills, [&](const LostFill& other) { return order.is_sibling(other) && !other.open; });
+  const bool continues = std::ranges::any_of(order.fills, [&](const LostFill& other) {
+    const Booking* booking = order.is_sibling(other) ? order.assignment_of(other) : nullptr;
+    return booking && std::ranges::all_of(booking->rows, [](const auto& row) {
+             return abs(row.second.position_after) <= abs(row.second.quantity);
+           });
+  });
   std::set<SignalSourceId> open{holding_source(), delivery_source()};
   for (const SourceFollower& one : followers)
     if (one.kept > 0 && !continues) open.insert(one.source);

@@ -170,7 +170,7 @@ TEST_CASE_METHOD(LostFacts, "The lost purchases of a reinvested dividend go to t
 }
 
 TEST_CASE_METHOD(LostFacts, "The assignments of several lost fills can wait for a second operator together") {
-  submit(SetTransferPolicy{key(), ada, {true}});
+  submit(SetTransferPolicy{key(), ada, {true, Money::whole(500)}});
   back_up();
   for (const char* name : {"bob", "cy"}) pay_in(name, 1'000);
   const std::string expected = positions();

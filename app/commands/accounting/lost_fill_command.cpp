@@ -114,6 +114,7 @@ void report_restore_progress(const CommandLine& line, NodeAccess& node) {
 }
 
 void assign_fill_table(const CommandLine& line, const LostFillOptions& options) {
+  if (!options.dry_run) compare_restored_cash(line, *open_account(line.where));
   LostFillTable table = edited_fill_table(line, options.edits);
   const bool books = !options.dry_run && !table.fills.empty(), asks = books && !options.yes;
   if (!table.fills.empty() && (!line.json || asks)) print_fill_table(table, line.json ? std::cerr : std::cout);
@@ -170,6 +171,12 @@ void print_restore_steps(const CommandLine& line, const std::vector<RestoreStep>
     for (const std::string& detail : steps[i].lines) text += "     " + detail + '\n';
   }
   std::cout << with_options(std::move(text), {std::string(line.where.data.value_or(""))});
+}
+
+void compare_restored_cash(const CommandLine& line, NodeAccess& node) {
+  const auto journal = node.journal();
+  if (ShardReading reading(*journal, node.account()); has_uncompared_trade(reading, node.account()))
+    reconcile_and_wait(node, {key_or_fresh(""), "lost fills"}, line.producer());
 }
 
 void add_allow_difference(Command command, bool& allowed) {

@@ -162,6 +162,7 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
     throw CommandFailed(exit_usage, "--pro-rata and --share cannot be used together. Pass only one.");
   const auto node = open_account(line.where);
   if (!asked.shares.empty()) command.shares = shares_in(asked, *node);
+  if (!asked.plan.empty() || !asked.source.empty()) compare_restored_cash(line, *node);
   const std::string warning = divide_lost_fill(asked, *node, command);
   submit_and_print(line, *node, command);
   if (!warning.empty())

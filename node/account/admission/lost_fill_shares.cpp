@@ -60,8 +60,11 @@ std::vector<DriftShare> investor_shares(const LostFill& fill, InvestorId investo
   if (!treasury.account_index.contains(investor) || !treasury.markets.contains(fill.product)) return {};
   Quantities positions = positions_before(fill, context);
   std::vector<SubscriptionId> own;
-  for (const auto& [name, holding] : context.reading().state<Investor>(investor.symbol()).holdings)
-    if (holding.product == fill.product && (holding.terms.active || positions[name] != Quantity{})) own.push_back(name);
+  const auto& holdings = context.reading().state<Investor>(investor.symbol()).holdings;
+  for (const auto& [name, holding] : holdings)
+    if (holding.product == fill.product) own.push_back(name);
+  if (own.size() > 1)
+    std::erase_if(own, [&](SubscriptionId name) { return !holdings.at(name).terms.active && positions[name] == Quantity{}; });
   if (own.size() != 1) return {};
   const Quantity held = std::exchange(positions[own.front()], {}), missing = -fill.quantity - held;
   std::vector<DriftShare> shares;

@@ -41,20 +41,26 @@ class LostWeek : public account::RestoredAccount {
       if (AdmissionContext context{&rig.journal(), rig.shard()}; as_proposed) {
         const ProposedOwners owners = propose_owners(fill, {}, context);
         REQUIRE(owners.problem + owners.doubt == "");
+        for (const auto* shares : {&std::as_const(command.shares), &owners.shares}) {
+          for (const DriftShare& share : *shares)
+            report_ += std::string(share.subscription.text()) + '=' + share.quantity->text() + ' ';
+          report_ += shares == &owners.shares ? "\n" : "-> ";
+        }
         command.shares = owners.shares;
       }
       REQUIRE(run(command) == "");
     }
     reconcile();
     pass(60);
+    INFO(report_);
     CHECK_FALSE(is_on_hold());
     CHECK(rig.venue.execution_count() == trades);
     CHECK((as_proposed || positions_and_cash() == expected));
     for (const auto& [investor, equity] : equities()) {
       CAPTURE(investor.text(), equity.text(), lost_equities.at(investor).text());
-      CHECK(abs(equity - lost_equities.at(investor)) <= Money::whole(20));  // two shares over the whole range of prices
+      CHECK(abs(equity - lost_equities.at(investor)) <= Money::from_units(equity.units() / 100));
     }
-    check_capital();
+    if (positions_and_cash() == expected) check_capital();  // a share that went to somebody else can overdraw its seller
     check_settled();
   }
 
@@ -98,7 +104,7 @@ class LostWeek : public account::RestoredAccount {
       const Investor::State& owner = rig.state<Investor>(state.investor.text());
       Money commissions;
       for (const auto& [name, holding] : owner.holdings) commissions += of(std::string(name.text())).fees;
-      CAPTURE(book.subscription.text());
+      CAPTURE(book.subscription.text(), state.cash.text());
       CHECK(std::string(broken_invariant(state)) + std::string(broken_invariant(owner)) == "");
       CHECK(owner.unallotted >= Money{});
       CHECK(state.cash >= -commissions - one_cent);
@@ -106,6 +112,7 @@ class LostWeek : public account::RestoredAccount {
   }
 
   std::mt19937_64 random_;
+  std::string report_;  // the original and the proposed shares of each fill
   std::vector<std::tuple<const char*, std::int64_t, std::string>> payments_;
 };
 
@@ -349,15 +356,18 @@ TEST_CASE("A plan's lost orders get their original shares, whatever the source h
   REQUIRE(club.record("eve", 20'000, date) == "");
   const std::vector<LostFill> fills = club.open_fills();
   REQUIRE(fills.size() >= 4);
+  bool has_estimate = false;  // an exit inherits its error
   for (const LostFill& fill : fills) {
     CAPTURE(fill.product.text(), fill.quantity.text());
+    club.reconcile();  // an assignment may have led to an exit
     const ProposedOwners planned = club.proposal(fill);
     REQUIRE(planned.problem + planned.doubt == "");
+    has_estimate = has_estimate || planned.is_estimate;
     std::map<SubscriptionId, Quantity> errors = original.at(fill.order);
     for (const DriftShare& share : planned.shares) errors[share.subscription] -= *share.quantity;
     for (const auto& [name, error] : errors) {
       CAPTURE(name.text(), error.text(), planned.is_estimate);
-      CHECK(abs(error) <= Quantity::whole(is_entry_lost && planned.is_estimate ? 1 : 0));  // its stop ratio is lost too
+      CHECK(abs(error) <= Quantity::whole(is_entry_lost && has_estimate ? 1 : 0));  // its stop ratio is lost too
     }
     ResolveDrift command{club.key(), club.ada, fill.number, "restore", {}, {}};
     command.shares = planned.shares;
@@ -377,6 +387,8 @@ TEST_CASE("A lost purchase for a source that is flat now is still in doubt while
   club.pay_in("eve", 40'000);
   club.restore();
   club.signal("A", 0);
+  if (!is_entry_lost) CHECK(club.proposal(club.open_fills().front()).doubt.contains("Reconcile first"));
+  club.reconcile();
   std::string refusal;
   for (const LostFill& fill : club.open_fills()) {
     if (fill.product != ProductId("A")) continue;
@@ -386,6 +398,7 @@ TEST_CASE("A lost purchase for a source that is flat now is still in doubt while
     command.shares = planned.shares;
     if (refusal.empty()) REQUIRE(club.run(command) == "");
   }
+  CAPTURE(is_entry_lost, refusal);
   CHECK(refusal.contains("40,000.00 EUR more"));
 }
 

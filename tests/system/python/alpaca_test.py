@@ -15,9 +15,11 @@ from contextlib import closing
 from decimal import Decimal
 from unittest import mock
 
+import console_api_test
 from adapter_soak import Soak
 from adapter_support import MockProcess, adapter_main, compiled, run_node_tests
 from broker_rig import BrokerTest
+from setup_support import Terminal
 from stop_cases import StopTest
 from support import ROOT, ProgramTest, contents
 from tallystick.rehearsal.processes import ControlClient
@@ -214,6 +216,11 @@ class Alpaca(BrokerTest):
 
 
 class AlpacaStops(StopTest):
+    serve, request, ok = (getattr(console_api_test.Api, name) for name in ("serve", "request", "ok"))
+
+    def do(self, *words):
+        return super().do(" ".join(words))
+
     def open_at_alpaca(self):
         self.open_stops_account("alpaca", "SPY", "USD", "lot: 1, tick: 0.01")
 
@@ -289,9 +296,16 @@ class AlpacaStops(StopTest):
         self.fill(stop, "89")
         [sale] = self.wait(lambda: self.listed_fills()[1:])
         self.send("long")
-        self.do(f"drift resolve {entry} --source s --reason restore")
+        self.serve("ada")
+        table = json.loads(self.ok("ada", "lost-fills/preview", {"choices": [{"fill": sale, "later": True}]}))["fills"]
+        self.assertEqual([(row["fill"], row["basis"]) for row in table], [(entry, "entry"), (sale, "none")])
+        for assigned in (1, 0):  # the repetition changes nothing
+            result = self.ok("ada", "lost-fills", {"fills": [{"fill": entry, "shares": table[0]["shares"]}]})
+            self.assertEqual(json.loads(result)["assigned"], assigned)
         self.wait(lambda: self.positions() == held)
-        self.do(f"drift resolve {sale} --pro-rata --reason restore")
+        terminal = Terminal(self, "drift", "assign", "--data", "data")
+        terminal.answer(("FILL=later: ", f"{sale}=bob"), ("bob held only", f"{sale}=s"), ("edited", "yes"))
+        terminal.expect("Assigned 1 of 1 fills")
         self.wait(lambda: not any(self.positions().values()))
         self.await_clean_books()
         self.await_alert("RESTORE_COMPLETED")

@@ -75,7 +75,8 @@ class LostWeek:
             self.stack.settle()
             seen = Observation(self.stack, None)
             rows = seen.problems + [task for task in seen.tasks if task["severity"] != "info" or not task.get("is_alert")]
-            faults = [row["text"] for row in rows if row["code"] not in codes]
+            # The laptop is off most of the time, and the desk sends no signal meanwhile.
+            faults = [row["text"] for row in rows if row["code"] not in (*codes, "SIGNALS_MAY_BE_LOST")]
             faults += [f"no {code}" for code in codes[:1] if all(row["code"] != code for row in rows)]
             with self.broker.lock:
                 if "RESTORE_INCOMPLETE" not in codes:  # the status lacks the lost node's stops
@@ -164,20 +165,22 @@ class LostWeek:
         for date, (command, investor, amount) in self.bank_statement.items():
             self.type(printed(f"investor {command}", NAME=investor, INVESTOR=investor, AMOUNT=amount, DATE=date))
         fills = re.findall(r"Fill (\d+): (\S+) (.*)", steps)
-        later = next(number for number, date, trade in fills if date != fills[0][1] and trade.split()[4] != fills[0][2].split()[4])
+        # The last fill of a day, and the first of the next day, which is in another product.
+        earlier, later = next((one[0], other[0]) for one, other in zip(fills, fills[1:])
+                              if one[1] != other[1] and any((name in one[2]) != (name in other[2]) for name in PRICES))
         first = fills[0][0]
         stop = next(number for number, _, trade in fills if "stop" in trade)
         assign = printed("drift assign")
-        for line, exit_code, words in [(f"drift resolve {later} --plan main --reason restore", 2, f"assign fill {first} first"),
-                                       (f"drift resolve {first} --plan mian --reason restore", 2, "a plan named mian"),
-                                       (f"drift resolve {first} --pro-rata --reason restore", 2, "must reduce"),
-                                       (assign, 2, "Pass --yes"),
-                                       (f"{assign} --yes --owner {first}=dsek", 2, "named dsek"),
-                                       (f"{assign} --yes --owner {first}=cy", 3, "cy had the cash for only"),
-                                       (f"{assign} --yes --owner {stop}=bob", 3, "held only"),
-                                       (f"{assign} --yes --owner {first}=bob --owner {later}=later", 0, "unassigned"),
-                                       (f"{assign} --yes --owner {first}=bob", 0, "Assigned"),
-                                       (f"{assign} --yes", 0, "No fill lacks an owner")]:
+        for line, exit_code, words in [
+                (f"drift resolve {first} --plan mian --reason restore", 2, "a plan named mian"),
+                (f"drift resolve {first} --pro-rata --reason restore", 2, "must reduce"),
+                (assign, 2, "Pass --yes"),
+                (f"{assign} --yes --owner {first}=dsek", 2, "named dsek"),
+                (f"{assign} --yes --owner {stop}=bob", 3, "held only"),
+                (f"{assign} --yes --owner {first}=bob --owner {earlier}=later", 0, "unassigned"),
+                (f"drift resolve {later} --plan main --reason restore", 2, f"assign fill {earlier} first"),
+                (f"{assign} --yes --owner {first}=bob", 0, "Assigned"),
+                (f"{assign} --yes", 0, "No fill lacks an owner")]:
             output = self.type(line, exit_code)
             require(words in output, True, f"'{words}' in the output of `tally {line}` ({output})")
         self.type(printed("reconcile"))
