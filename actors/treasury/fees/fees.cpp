@@ -4,6 +4,7 @@
 #include "actors/rules/denial.hpp"
 #include "actors/rules/epoch.hpp"
 #include "actors/treasury/periods/calendar.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/fees/delayed_fees.hpp"
@@ -202,6 +203,8 @@ void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDr
   for (const auto& [investor, reason] : problems) request.doubted.insert(investor);
   for (const auto& [investor, payout] : state.supplements.awaited)
     if (state.leavers.contains(investor)) request.closed.insert(investor);
+  for (const auto& [investor, payout] : state.payouts)  // after a time without a node, it waits for the missed days' fees
+    if (is_supplementary_payout(payout.request.key)) request.closed.insert(investor);
   FeeAssessment assessment(state, std::move(request));
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
   FeesAssessed assessed;

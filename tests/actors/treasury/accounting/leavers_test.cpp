@@ -40,7 +40,8 @@ TEST_CASE("A departing investor's reserve is 1.5 times the expected cost, until 
 }
 
 TEST_CASE("A leaver pays the performance fee on what they gain in the end, and no management fee on their reserve") {
-  const std::int64_t cost = GENERATE(0, 500, 1'125);
+  constexpr std::int64_t lapses_unseen = -1;
+  const std::int64_t cost = GENERATE_COPY(as<std::int64_t>{}, lapses_unseen, 0, 500, 1'125);
   CAPTURE(cost);
   LeavingAccount account;
   account.terms.borrow_rate = GENERATE(std::optional<Ratio>(), std::optional(Ratio::parse("0.03")));
@@ -57,10 +58,11 @@ TEST_CASE("A leaver pays the performance fee on what they gain in the end, and n
   REQUIRE(account.reserve("cy") > Money::whole(500));
   const Money management_fee = account.got("cy", FactKind::management_fee);
   account.days(10);
+  if (cost == lapses_unseen) account.down_for_days(50);
   CHECK(account.got("cy", FactKind::management_fee) == management_fee);
   if (cost == 0)
     REQUIRE(account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")}).empty());
-  else
+  else if (cost > 0)
     account.post(FactKind::borrow_fee, cost);
   const Money gain = account.paid("cy") + account.equity("cy") - Money::whole(90'000);
   const Money fee = -account.got("cy", FactKind::performance_fee);
