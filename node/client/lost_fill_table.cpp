@@ -23,10 +23,12 @@ ResolveDrift assignment_command(const FillOwners& owners, OperatorId by) {
   return {fresh_key(), by, owners.fill, "restore", {}, {}, {}, owners.shares};
 }
 
+bool limits_owners(const OwnerChoice& choice) { return choice.investor || choice.plan || choice.source || choice.shares; }
+
 // An edit may open a short position only if the proposal does too.
 ProposedOwners checked_owners(const LostFill& fill, const OwnerChoice& choice, AdmissionContext& context) {
   ProposedOwners owners = propose_owners(fill, choice, context);
-  if (!choice.investor && !choice.plan && !choice.source && !choice.shares) return owners;
+  if (!limits_owners(choice)) return owners;
   if (!owners.problem.empty()) throw Denied(owners.problem);
   const auto oversold = [&](const ProposedOwners& tried) {
     return oversold_share_error(fill, assignment_command({fill.number, tried.shares}, {}), context);
@@ -56,18 +58,23 @@ LostFillTable propose_lost_fills(AccountDryRun& trial, const std::vector<OwnerCh
   LostFillTable table;
   if (!state.restore) return table;
   bool has_ended = false;
+  std::set<ProductId> estimated;  // a later trade inherits the error
   for (const LostFill& fill : state.restore->fills) try {
       if (!fill.open) continue;
       LostFillRow& row = table.fills.emplace_back(fill.number, fill.at, fill.product, fill.quantity, fill.price);
       OwnerChoice& choice = chosen[fill.number];
       has_ended = has_ended || choice.later == true;
       if (has_ended) continue;
-      if (const Transfer* request = requested_assignment(trial.reading(), trial.account(), fill.number))
-        choice = {.shares = request->command.drift->shares};
+      if (const Transfer* request = requested_assignment(trial.reading(), trial.account(), fill.number)) {
+        if (limits_owners(choice) || request->command.drift->shares.empty())
+          throw Denied(fmt::format("Approve or cancel transfer {} first.", request->number));
+        choice.shares = request->command.drift->shares;
+      }
       AdmissionContext context = trial.context();
       ProposedOwners owners = checked_owners(fill, choice, context);
       row.basis = owners.basis;
-      row.is_estimate = owners.is_estimate;
+      if (owners.is_estimate) estimated.insert(fill.product);
+      row.is_estimate = owners.basis != OwnerBasis::edited && estimated.contains(fill.product);
       row.shares = std::move(owners.shares);
       if (table.doubt.empty()) table.doubt = owners.doubt;
       has_ended = !owners.problem.empty();
@@ -87,6 +94,7 @@ LostFillsAssigned assign_lost_fills(NodeAccess& node, const std::vector<FillOwne
   ShardReading reading(*journal, node.account());
   LostFillsAssigned result;
   for (const FillOwners& owners : fills) {
+    if (result.transfers.size() == Transfers::waiting_per_investor_max) break;
     const LostFill* fill = reconciling::lost_fill(reading.state<Reconciliation>(node.account()), owners.fill);
     if (!fill) throw Denied(fmt::format("There is no lost fill {}.", owners.fill));
     if (const Transfer* request = requested_assignment(reading, node.account(), owners.fill)) {

@@ -58,7 +58,9 @@ class OwnerSearch {
     for (const SourceFollowers& followers : groups) {
       // Without its stop ratio, an entry fits nearly any size. So it must not displace a good estimate.
       const EntryEstimate entry = estimate_entry(order, followers);
+      const std::int64_t score_before = score_;
       offer(OwnerBasis::entry, entry, entry.is_size_known ? 0 : 1 + order.size / 10);
+      if (score_ < score_before && std::ranges::any_of(followers, &SourceFollower::has_undated_change)) best_.is_estimate = true;
       for (const SourceFollower& one : followers)  // flattened, or stopped by its loss limit
         if (one.exits == order.size) offer_exit({one}, 2 + order.size / 10);
     }
@@ -115,8 +117,23 @@ std::string missing_payment_text(const LostOrder& order) {
       money_text(abs(missing), state.minimum_unit), state.currency, missing > Money{} ? "more" : "less");
 }
 
+// Whether the order fits other owners exactly, and this investor alone does not.
+bool belongs_to_others(const LostOrder& order, InvestorId investor) {
+  const OwnerSearch among_all(order, {});
+  const auto is_other = [&](const DriftShare& share) {
+    return !order.past.investors.at(investor).holdings.contains(share.subscription);
+  };
+  return among_all.fits_exactly() && !among_all.best().is_estimate && std::ranges::any_of(among_all.best().shares, is_other) &&
+         !OwnerSearch(order, {.investor = investor}).fits_exactly();
+}
+
 // The order was sized at another price than its fill's, and the other products are valued at their close.
 ProposedOwners of_one_investor(const LostOrder& order, InvestorId investor, std::vector<DriftShare> shares) {
+  if (!is_stop_id(order.fill.order.text()) && belongs_to_others(order, investor))
+    return {.problem =
+                fmt::format("Other investors would have traded exactly this order, and {} alone would not. Keep the proposed "
+                            "owners, or state the shares.",
+                            investor.text())};
   const SubscriptionId own = shares.front().subscription;
   const Quantity held = order.past.investors.at(investor).holdings.at(own).stake.position;
   const std::int64_t most = affordable_lots(order, investor, own);

@@ -136,7 +136,9 @@ class LostResize {
     // A payment is a known cause. A rebalance is a guess, which must fit much better unless the decision both bought and sold.
     const std::int64_t tolerated =
         order_.has_opposite_trade() ? distance(ruled) - 1 - order_.size / 4 : 2 * distance(ruled) + (adds_ ? 0 : late_handicap());
-    if (!paid.weights.empty() && paid.score <= tolerated)
+    const bool only_payments_fit = paid.score == 0 && !paid.lots.empty() && distance(ruled) > 0;
+    const bool only_rebalance_fits = paid.lots.empty() && distance(ruled) == 0;
+    if (!paid.weights.empty() && !only_rebalance_fits && (only_payments_fit || paid.score <= tolerated))
       return {{divide(paid.weights, paid.lots, false), paid.lots.empty() ? 1 + paid.score : distance(paid.lots)}, true};
     return {{divide(targets, ruled, true), distance(ruled)}, false};
   }
@@ -213,7 +215,8 @@ class LostResize {
         by_investor[payment.investor].push_back(payment);
         for (const Holder& holder : holders_)
           if (holder.investor == payment.investor) lots[holder.subscription] = lots_for(holder, by_investor[payment.investor]);
-        offer(lots, payment.delay_ns > 0 ? late_handicap() : 0);
+        if (payment.delay_ns <= 0) offer(lots, 0);
+        if (payment.delay_ns > 0 && distance(lots) <= late_handicap()) offer(lots, late_handicap());
       }
     }
     offer(lots_for_fees(), 0);
@@ -275,7 +278,11 @@ class LostResize {
     if (!holder.plan) return holder.held;
     Investor::State state = before_.investors.at(holder.investor);
     pool_capital(state, *holder.plan);
-    return lots_after(state, holder, adds_ ? Flow::purchase : Flow::rebalance, {});
+    // A broker with a coarse clock may list a purchase before the sale that paid for it.
+    const bool has_proceeds = std::ranges::none_of(order_.fills, [&](const LostFill& other) {
+      return other.open && other.at <= order_.at && sign(other.quantity) != sign(order_.fill.quantity);
+    });
+    return lots_after(state, holder, adds_ && has_proceeds ? Flow::purchase : Flow::rebalance, {});
   }
 
   InvestmentDue due_for(const InvestmentPlan* plan) const {

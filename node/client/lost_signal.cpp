@@ -160,9 +160,9 @@ SourceFollowers followers_of(const LostOrder& order, SignalSourceId source) {
         follower.terms.active = member->is_active();
         size_by_plan(follower, *part.planned, virtual_capital(state), paid[investor]);
       }
-      const bool has_undated_change = !follower.is_in_plan && order.past.changed_later.contains(name);
-      if (has_undated_change) follower.rebalanced = follower.capital -= capital_deposited_later(order.past, state, name);
-      if (follower.terms.active || position != Quantity{} || has_undated_change) followers.push_back(follower);
+      follower.has_undated_change = !follower.is_in_plan && order.past.changed_later.contains(name);
+      if (follower.has_undated_change) follower.rebalanced = follower.capital -= capital_deposited_later(order.past, state, name);
+      if (follower.terms.active || position != Quantity{} || follower.has_undated_change) followers.push_back(follower);
     }
   return followers;
 }

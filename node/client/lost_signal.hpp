@@ -15,6 +15,7 @@ struct SourceFollower {
   std::int64_t exits = 0;  // the lots that it holds against the order's direction
   std::int64_t kept = 0;   // and those in that direction
   bool is_in_plan = false;
+  bool has_undated_change = false;  // it was changed after the restore, so its terms at the order's time are unknown
 };
 using SourceFollowers = std::vector<SourceFollower>;
 

@@ -44,7 +44,7 @@ struct LostRoundTrip : account::RestoredAccount {
     std::string text = owners.problem;
     for (const DriftShare& share : owners.shares)
       text.append(share.subscription.text()).append("=").append(share.quantity->text()).append(" ");
-    return text;
+    return text + (owners.is_estimate ? "estimated" : "exact");
   }
 };
 
@@ -52,18 +52,18 @@ struct LostRoundTrip : account::RestoredAccount {
 
 TEST_CASE_METHOD(LostRoundTrip, "A subscription that a later deposit has funded gets no share of an earlier lost entry") {
   restore();
-  CHECK(division() == "C=40 ");
+  CHECK(division() == "C=40 exact");
   join(InvestorId(GENERATE("eve", "bob")));
-  CHECK(division() == "C=40 ");
-  CHECK(division({.investor = ann}) == "C=40 ");
+  CHECK(division() == "C=40 estimated");
+  CHECK(division({.investor = ann}) == "C=40 exact");
 }
 
-TEST_CASE_METHOD(LostRoundTrip, "A subscription that may have begun after a lost entry gets its share of it") {
+TEST_CASE_METHOD(LostRoundTrip, "The shares of a lost entry are an estimate if a subscription may have begun after it") {
   restore();
   AddSubscription added = following("later", ann);
   added.capital = Money::whole(2'000);
   REQUIRE(run(added) == "");
-  CHECK(division() == "C=32 later=8 ");
+  CHECK(division() == "C=32 later=8 estimated");
 }
 
 TEST_CASE_METHOD(LostRoundTrip, "A subscription that was paused after the restore can still own an earlier lost entry") {
@@ -71,5 +71,5 @@ TEST_CASE_METHOD(LostRoundTrip, "A subscription that was paused after the restor
   SubscriptionTerms paused = following("C", ann).terms;
   paused.active = false;
   REQUIRE(run(ChangeSubscription{key(), SubscriptionId("C"), ann, paused}) == "");
-  CHECK(division({.investor = ann}) == "C=40 ");
+  CHECK(division({.investor = ann}) == "C=40 exact");
 }

@@ -137,6 +137,7 @@ void assign_fill_table(const CommandLine& line, const LostFillOptions& options) 
   } else if (!result.transfers.empty()) {
     std::cout << fmt::format("Nothing is assigned until a second operator approves it: tally transfer approve {}\n",
                              fmt::join(result.transfers, " "));
+    if (result.transfers.size() < table.fills.size()) std::cout << "Then repeat this command for the other fills.\n";
   } else {
     std::cout << "Assigned " << result.assigned << " of " << table.fills.size() << " fills.\n";
     report_restore_progress(line, *node);

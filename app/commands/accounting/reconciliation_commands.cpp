@@ -121,7 +121,11 @@ std::string divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveD
   if ((choice.plan || choice.source) && (!fill || has_owner || choice.investor || (choice.plan && (choice.source || asked.pro_rata))))
     throw CommandFailed(exit_usage, "--plan and --source need the number of a fill that `tally drift list` shows after a restore, "
                                     "and no other owner.");
-  if (!fill || fill != reconciling::oldest_open_fill(state, fill->product)) return "";  // the account denies it, or it is a retry
+  if (!fill || !fill->open) return "";  // the account denies it, or it is a retry
+  if (const LostFill* oldest = reconciling::oldest_open_fill(state, fill->product); oldest != fill) {
+    if (!state.second_approval || has_owner) return "";  // the account checks the order when it books the fill
+    throw CommandFailed(exit_usage, "assign fill " + std::to_string(oldest->number) + " first, or use `tally drift assign`.");
+  }
   ProposedOwners owners;
   if (asked.pro_rata) {
     command.shares = pro_rata_shares(*fill, choice.source.value_or(SignalSourceId{}), context);

@@ -1,5 +1,5 @@
 // The division of a fill that a restored journal has lost (messages/restores.hpp). The broker does not know the owners of a
-// netted order, so the operator names its cause, and the shares follow from the books at the fill's time.
+// netted order, so the shares follow from the books at the fill's time.
 #pragma once
 
 #include "actors/reconciliation/restore_state.hpp"

@@ -113,8 +113,10 @@ std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& 
   const auto drifts = reading.state<Reconciliation>(context.account).drifts;
   const auto open = drifts.find(command.drift);
   if (open == drifts.end()) {
-    const LostFill* fill = reconciling::lost_fill(reading.state<Reconciliation>(context.account), command.drift);
-    return fill ? pro_rata_shares(*fill, {}, context) : std::vector<DriftShare>();
+    const ReconciliationState& state = reading.state<Reconciliation>(context.account);
+    const LostFill* fill = reconciling::lost_fill(state, command.drift);
+    const bool follows_request = fill && state.second_approval && fill != reconciling::oldest_open_fill(state, fill->product);
+    return fill && !follows_request ? pro_rata_shares(*fill, {}, context) : std::vector<DriftShare>();
   }
   const ProductId product = open->second.product;
   const auto configured = std::ranges::find(products, product, &ProductDefined::product);

@@ -46,6 +46,11 @@ class LostWeek : public account::RestoredAccount {
             report_ += std::string(share.subscription.text()) + '=' + share.quantity->text() + ' ';
           report_ += shares == &owners.shares ? "\n" : "-> ";
         }
+        std::map<SubscriptionId, Quantity> errors;
+        for (const DriftShare& share : command.shares) errors[share.subscription] += *share.quantity;
+        for (const DriftShare& share : owners.shares) errors[share.subscription] -= *share.quantity;
+        INFO(report_);
+        for (const auto& [name, error] : errors) CHECK(abs(error) <= Quantity::whole(1));
         command.shares = owners.shares;
       }
       REQUIRE(run(command) == "");
@@ -58,9 +63,9 @@ class LostWeek : public account::RestoredAccount {
     CHECK((as_proposed || positions_and_cash() == expected));
     for (const auto& [investor, equity] : equities()) {
       CAPTURE(investor.text(), equity.text(), lost_equities.at(investor).text());
-      CHECK(abs(equity - lost_equities.at(investor)) <= Money::from_units(equity.units() / 100));
+      CHECK(abs(equity - lost_equities.at(investor)) <= Money::whole(20));
     }
-    if (positions_and_cash() == expected) check_capital();  // a share that went to somebody else can overdraw its seller
+    check_capital();
     check_settled();
   }
 
@@ -273,8 +278,8 @@ TEST_CASE("A source's lost orders get their original shares, inside and outside 
   const auto expected = club.positions();
   club.restore();
   club.signal("A", direction, "0.1");
-  if (direction == 1)
-    CHECK(club.proposal(club.open_fills().front(), {.investor = club.bob}).problem.contains("had the cash for only"));
+  for (const InvestorId investor : {club.ann, club.bob})
+    CHECK(club.proposal(club.open_fills().front(), {.investor = investor}).problem.contains("Other investors would have traded"));
   CHECK_FALSE(club.assign(option == "source" ? OwnerChoice{.source = club.source}
                           : option == "plan" ? OwnerChoice{.plan = club.main}
                                              : OwnerChoice{}));
@@ -356,18 +361,19 @@ TEST_CASE("A plan's lost orders get their original shares, whatever the source h
   REQUIRE(club.record("eve", 20'000, date) == "");
   const std::vector<LostFill> fills = club.open_fills();
   REQUIRE(fills.size() >= 4);
-  bool has_estimate = false;  // an exit inherits its error
+  std::set<ProductId> estimated;  // a later trade inherits the error
   for (const LostFill& fill : fills) {
     CAPTURE(fill.product.text(), fill.quantity.text());
     club.reconcile();  // an assignment may have led to an exit
     const ProposedOwners planned = club.proposal(fill);
     REQUIRE(planned.problem + planned.doubt == "");
-    has_estimate = has_estimate || planned.is_estimate;
+    if (planned.is_estimate) estimated.insert(fill.product);
     std::map<SubscriptionId, Quantity> errors = original.at(fill.order);
     for (const DriftShare& share : planned.shares) errors[share.subscription] -= *share.quantity;
     for (const auto& [name, error] : errors) {
       CAPTURE(name.text(), error.text(), planned.is_estimate);
-      CHECK(abs(error) <= Quantity::whole(is_entry_lost && has_estimate ? 1 : 0));  // its stop ratio is lost too
+      CHECK(abs(error) <=
+            Quantity::whole(is_entry_lost && estimated.contains(fill.product) ? 1 : 0));  // its stop ratio is lost too
     }
     ResolveDrift command{club.key(), club.ada, fill.number, "restore", {}, {}};
     command.shares = planned.shares;

@@ -9,7 +9,7 @@ import { useNames, useSubscriptionTitles } from '../parts/investor_name';
 import { NumberField } from '../parts/number_field';
 import { ErrorNotice } from '../parts/shown';
 import { When } from '../parts/when';
-import { post_to_account, useRequest } from '../request';
+import { new_key, post_to_account, useRequest } from '../request';
 import { holding_source } from '../sources';
 import { useCondition } from '../status';
 import { read_number } from '../typed_number';
@@ -68,7 +68,8 @@ function LostFills({ close }: { close: () => void }): JSX.Element {
     set_choices(next);
     type_shares(undefined);
   };
-  useEffect(() => void show([]), []);
+  // Only a fresh comparison reveals a missing payment. If it fails, the table reports that.
+  useEffect(() => void Promise.allSettled([post_to_account('/reconciliations', {}, new_key())]).then(() => show([])), []);
   const choose = (choice: OwnerChoice): void => void show([...choices.filter(({ fill }) => fill !== choice.fill), choice]);
   const owned = table?.fills.filter(({ shares }) => shares.length > 0) ?? [];
   const problem = preview.problem ?? booking.problem;
@@ -79,8 +80,8 @@ function LostFills({ close }: { close: () => void }): JSX.Element {
         <div className="fields" role="status">
           <p>
             {booking.answer.transfers.length > 0
-              ? 'Nothing is assigned until a second operator approves the requests, oldest first.'
-              : 'The fills are assigned. The account resumes when it agrees with the broker.'}
+              ? 'Nothing is assigned until a second operator approves the requests, oldest first. Then review any other fills.'
+              : `Assigned ${booking.answer.assigned} of ${table?.fills.length} fills. The account resumes when it agrees with the broker.`}
           </p>
           <button className="main" onClick={close}>
             Close
