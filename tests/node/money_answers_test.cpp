@@ -1,5 +1,4 @@
 // Tests of the responses to deposits and withdrawals: the paid amount, the shortfall, and the current outcome on a retry.
-#include "node/storage/known_investors.hpp"
 #include "node/client/command_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/command_intake.hpp"

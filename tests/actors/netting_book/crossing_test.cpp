@@ -88,6 +88,13 @@ TEST_CASE("An exit that waits overnight behind an opposite exit is reported as n
   CHECK(why_exit_needs_node(book.state()) != nullptr);
 }
 
+TEST_CASE("An entry that is cancelled while it waits for the open is not traded, and no longer holds the other") {
+  Book book = book_at_close();
+  book.give({book.wish("a", "0", "5"), book.wish("b", "0", "-5")});
+  book.give({book.cancel("a")});
+  CHECK(book.give({book.approved(1)}) == Book::Lines{"ordered BTC-USD#1 sell 5"});
+}
+
 TEST_CASE("A batch that is approved after its market has closed is not crossed") {
   Book book = Book::ready();
   book.give({book.wish("a", "5", "0"), book.wish("b", "-5", "0")});

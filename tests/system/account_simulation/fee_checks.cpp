@@ -132,12 +132,14 @@ void FeeChecks::on_event(const Message& event) {
 // An investor returns with an active subscription, or with a deposit that does more than cover a debt.
 void FeeChecks::track_leavers(const Message& event) {
   if (const auto* started = get_if<InvestorClosingStarted>(&event)) leavers_.insert(started->investor);
+  if (const auto* closed = get_if<InvestorClosed>(&event)) closed_.insert(closed->investor);
   if (const auto* updated = get_if<SubscriptionUpdated>(&event); updated && updated->terms.active)
     leavers_.erase(updated->investor);
   const auto* flow = get_if<InvestorLedgerUpdated>(&event);
   if (flow && flow->reason == LedgerReason::deposit && flow->amount > Money{} && leavers_.contains(flow->investor) &&
       oracle_.equity(flow->investor) + flow->amount >= Money::whole(1))
     leavers_.erase(flow->investor);
+  std::erase_if(closed_, [this](InvestorId investor) { return !leavers_.contains(investor); });
 }
 
 // Interest or a borrow fee that is posted within 45 days of a leaver's payout was their cost before it.
@@ -226,7 +228,7 @@ void FeeChecks::on_fee_basis(const FeeBasisRecorded& basis) {
       if (row.kind == FactKind::performance_fee && row.terms == FeeTermsChange::leaves && flow.at == basis.effective_at)
         flow.is_full_withdrawal = true;
   for (const FeeBasis& row : basis.rows)
-    if (row.kind == FactKind::management_fee && row.rate == Ratio{} && leavers_.contains(row.investor) &&
+    if (row.kind == FactKind::management_fee && row.rate == Ratio{} && closed_.contains(row.investor) &&
         basis.occasion == FeeOccasion::day_end)
       payers_[row.investor].days_without_fee.insert(basis.effective_at);
   restated_.take(basis, one_cent, [&](const FeeBasis& row, Money cost) {

@@ -77,6 +77,7 @@ class FeeChecks {
   std::map<InvestorId, Terms> terms_;  // the empty investor id holds the default terms
   std::map<InvestorId, Time> insolvent_since_;
   std::set<InvestorId> leavers_;
+  std::set<InvestorId> closed_;      // the leavers who have been paid
   ShortfallWrittenOff written_off_;  // the newest write-off
   RestatedFeeCosts restated_;
   bool charged_above_hurdle_ = false;

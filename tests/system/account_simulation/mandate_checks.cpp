@@ -180,9 +180,13 @@ void MandateChecks::check_sale(const IntentCreated& intent) const {
   const auto value_of = [&](Quantity quantity) { return market_value(intent.product, intent.price, quantity); };
   const Money held = value_of(book.balances.position(intent.product));
   Mandate mandate = mandates_.at(subscription);
-  if (is_leverage_denied_) mandate.terms.leverage_max = std::min(mandate.terms.leverage_max, Ratio::whole(1));
-  const Money needed = abs(held) - notional_allowed(mandate, book.balances.cash + held - open->second.amount +
-                                                                 open->second.released - abs(book.fees));
+  const Money capital = book.balances.cash + held + open->second.released;
+  if (is_leverage_denied_) {  // an open position keeps its leverage, but the payout may not raise it
+    const Int128 one = Ratio::whole(1).units(), present = capital > Money{} ? abs(held).units() * one / capital.units() : one;
+    const Int128 kept = std::min<Int128>(mandate.terms.leverage_max.units(), std::max(present, one));
+    mandate.terms.leverage_max = Ratio::from_units(static_cast<std::int64_t>(kept));
+  }
+  const Money needed = abs(held) - notional_allowed(mandate, capital - open->second.amount - abs(book.fees));
   const Money smallest_order = Money::whole(150) + value_of(universe().definition(intent.product).lot);
   if (abs(value_of(intent.close)) > fraction_of(std::max(needed, Money{}) + smallest_order + smallest_order, 106, 100))
     violate("a payout sells little more than it pays", subscription, "sells", value_of(intent.close), "instead of", needed);
