@@ -70,7 +70,7 @@ class Members(MachinesTest):
 
     def test_an_invitation_token_works_once_and_failed_attempts_do_not_consume_it(self):
         self.assertIn("no node is running", self.on("a", "cluster invite", 5))
-        self.boot("e")
+        self.boot("e", "--profile", ROOT / "cfg/default.yaml")
         self.assertIn("service.broker", self.on("e", f"cluster invite --listen {free_address()}", 4))
         self.lose("e")
         self.start_single()

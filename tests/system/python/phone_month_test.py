@@ -40,8 +40,9 @@ class PhoneMonth(ProgramTest):
         super().setUp()
         self.phone, self.seen = self.write("phone", ""), 0
         destination = {"name": "phone", "severity": "warning", "json": True, "command": ["sh", "-c", f"cat >> {self.phone}"]}
+        settings = {"destinations": [destination], "groupSeconds": 0}  # a night passes in a second
         plan, adapter = March(), MockAdapter()
-        plan.services = {"notifier": str(self.write("notify.yaml", json.dumps({"destinations": [destination]})))}
+        plan.services = {"notifier": str(self.write("notify.yaml", json.dumps(settings)))}
         self.broker = MockBroker(plan, ShiftedClock(self.folder / "clock", plan.start + WAKE), adapter.rules)
         self.stack = Stack(TALLY.resolve().parent, self.folder, self.broker, adapter, self.enterContext(ExitStack()), True)
 
@@ -94,6 +95,10 @@ class PhoneMonth(ProgramTest):
         node.freeze(False)
         self.stack.start()
         self.catch_up()
+        if self.broker.positions["AAA"]:  # the desk's exit could not have arrived
+            self.expect("warning SIGNALS_MAY_BE_LOST")
+            self.type("alert ack SIGNALS_MAY_BE_LOST desk")
+            self.expect("info ALERT_ENDED")
 
     def pay_in(self, line: str, amount: int) -> None:
         self.broker.transfer(Decimal(amount))

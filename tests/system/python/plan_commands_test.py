@@ -424,7 +424,7 @@ class OtherCash(PlanAccount):
             self.play(day, A=120, B=50)
         self.assertRegex(self.do("period close 2026-03"), "cash of ann does not cover their fees.*`tally fee collect")
         self.fails("fee collect ann --plan main", 2, "either an INVESTOR or --plan")
-        self.fails("fee collect anne", 3, "UNKNOWN_INVESTOR")
+        self.fails("fee collect zoe", 3, "UNKNOWN_INVESTOR")
         self.assertRegex(self.do("fee collect --plan main --dry-run"), "(?s)sell 2 A.*unpaid fees: 240.00 USD")
         self.assertEqual(self.as_previewed("fee collect")["fees_paid"], "240")
         self.assertEqual(self.held(), {"ann-stocks-A": 58, "ann-bonds-B": 80})

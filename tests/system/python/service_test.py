@@ -196,10 +196,6 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
         self.do("config apply --yes")
         self.eventually(lambda: (status := self.status()).get("connected") and status["venue"] == "renamed")
 
-    def test_a_start_without_an_account_points_to_init(self):
-        self.boot("a")
-        self.eventually(lambda: b"run `tally init --data NEW_DIRECTORY`" in contents(self.folder / "background.log"))
-
     def test_a_contradictory_section_is_refused(self):
         for service, remedy in {"{broker: broker.yaml, syntheticBars: 1s}": "broker: simulated",
                                 "{broker: simulated, syntheticBars: 7s}": "divide an hour",

@@ -15,7 +15,7 @@ from adapter_support import MockProcess, compiled
 from tallystick.rehearsal.clock import HOUR, ShiftedClock
 
 PROFILE = """
-account: {{account: demo, currency: {currency}}}
+account: {{account: demo, currency: {currency}, sharedShortfall: true}}
 clock: live
 venue: {{venue: mock}}
 storage: {{diskReserveMb: 1}}
