@@ -132,6 +132,13 @@ void assess_capital_move(const TreasuryState& state, InvestorId investor, Subscr
   assess_fees_after_flow(investor, false, draft);
 }
 
+// Whether a leaver has had their first payout. A later one may be starting while the days without a node are assessed.
+bool has_left(const TreasuryState& state, InvestorId leaver) {
+  if (const auto payout = state.payouts.find(leaver); payout != state.payouts.end())
+    return is_supplementary_payout(payout->second.request.key);
+  return state.supplements.awaited.contains(leaver) || state.accounts[state.account_index.at(leaver)].positions.empty();
+}
+
 // The investors whose fees cannot be charged at a day's end, each with the reason.
 std::map<InvestorId, FactRefusal> unreliable_valuations(const TreasuryState& valued_state, Time day_end, bool ends_month,
                                                         bool lacks_marks) {
@@ -201,10 +208,8 @@ void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDr
   FeeRequest request{FeeOccasion::day_end, day_end, true, period_ends, at_close ? &*at_close : nullptr};
   const auto problems = unreliable_valuations(valued_state, day_end, ends_month, lacks_marks);
   for (const auto& [investor, reason] : problems) request.doubted.insert(investor);
-  for (const auto& [investor, payout] : state.supplements.awaited)
-    if (state.leavers.contains(investor)) request.closed.insert(investor);
-  for (const auto& [investor, payout] : state.payouts)  // after a time without a node, it waits for the missed days' fees
-    if (is_supplementary_payout(payout.request.key)) request.closed.insert(investor);
+  for (const auto& [investor, has_ended] : state.leavers)
+    if (has_left(state, investor)) request.closed.insert(investor);
   FeeAssessment assessment(state, std::move(request));
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
   FeesAssessed assessed;
