@@ -7,6 +7,7 @@
 
 #include "actors/treasury/facts/fact_register.hpp"
 #include "app/backtest/prices/held_bars.hpp"
+#include "app/backtest/prices/split_detector.hpp"
 #include "app/exit_code.hpp"
 #include "files/facts/ex_dates.hpp"
 #include "files/facts/fact_file.hpp"
@@ -74,21 +75,13 @@ void align_with_daily_bars(std::vector<SourcedFact>& facts, const PriceHistory* 
   }
 }
 
-// Whether a price file has corporate action columns. Reads only the beginning of the file.
-bool lists_actions(const std::string& file, const TableOptions& options) try {
-  return PriceHistory::has_action_columns(TableFile(file, bar_table, options));
-} catch (const std::exception&) {
-  return true;  // the bar reader will report the error with a better message
-}
-
 // Returns nullopt unless the price file has corporate action columns, or its bars are `needed`.
 std::optional<PriceHistory> price_history_of(const Config& config, const BarSource& bars, bool needed) {
   if (bars.made || bars.file.empty()) return std::nullopt;
   TableOptions options = bars.table_options();
   options.say = {};  // the run prints the notes
   if (!bars.problems.empty()) options.bad_bars = "repair";
-  const bool columns =
-      bars.adjusted != PriceAdjustment::all && (bars.held ? bars.held->has_action_columns() : lists_actions(bars.file, options));
+  const bool columns = bars.adjusted != PriceAdjustment::all && lists_actions(bars);
   if (!columns && !needed) return std::nullopt;
   if (bars.held)
     if (auto history = bars.held->history(bars.stamped_at_end, config.timeframe_ns, columns)) return history;

@@ -30,6 +30,15 @@ std::map<ProductId, std::vector<Time>> explained_jumps_of(const Config& config) 
   return times;
 }
 
+bool lists_actions(const BarSource& bars) try {
+  if (bars.held) return bars.held->has_action_columns();
+  TableOptions options = bars.table_options();
+  options.say = {};  // the run prints the notes
+  return PriceHistory::has_action_columns(TableFile(bars.file, bar_table, options));
+} catch (const std::exception&) {
+  return true;  // the bar reader will report the error with a better message
+}
+
 SplitDetector::SplitDetector(const Config& config, const BarSource& source, std::vector<Time> explained)
     : print_warning_(source.words.say), explained_(std::move(explained)) {
   constexpr double allowance = 0.97;  // the price also moves on the day of a split
@@ -38,7 +47,7 @@ SplitDetector::SplitDetector(const Config& config, const BarSource& source, std:
   const bool adjusted = source.adjusted.value_or(PriceAdjustment::none) != PriceAdjustment::none;
   if (product.contract || product.negative_prices) factor_ = std::numeric_limits<double>::infinity();
   if (!print_warning_ || adjusted) warnings_left_ = 0;
-  knows_actions_ = source.adjusted || (source.held && source.held->has_action_columns());
+  knows_actions_ = source.adjusted || lists_actions(source);
   from_ = config.from.value_or(Time{INT64_MIN});
 }
 

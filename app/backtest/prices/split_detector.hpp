@@ -9,6 +9,9 @@ namespace tally::backtest {
 // Returns the times of the corporate actions that can explain a jump, by product.
 std::map<ProductId, std::vector<Time>> explained_jumps_of(const Config& config);
 
+// Whether a price file has corporate action columns. Reads only the beginning of the file.
+bool lists_actions(const BarSource& bars);
+
 class SplitDetector {
  public:
   // Warnings go to the source's message callback, TableOptions::say.
