@@ -5,8 +5,7 @@
 #include "node/storage/cached_fold.hpp"
 #include "node/storage/observed_journal.hpp"
 #include "node/storage/shard_reading.hpp"
-#include "node/views/effective_order.hpp"
-#include "node/views/statements/valuation_prices.hpp"
+#include "node/storage/effective_order.hpp"
 
 namespace tally {
 namespace {
@@ -18,6 +17,14 @@ struct LotKeeperStopped : std::exception {};
 
 bool restates_lots(const EntryPtr& entry) {
   return std::ranges::any_of(entry->events, [](const Event& event) { return get_if<LotsRestated>(&event.body) != nullptr; });
+}
+
+Offset last_split_entry(const Journal& journal, Symbol account) {
+  return folded<Offset>(journal, account, "last-split/1", [](Offset& last, const Entry& entry) {
+    for (const Event& event : entry.events)
+      if (const auto* split = get_if<PositionsConverted>(&event.body); split && split->kind == FactKind::split)
+        last = entry.offset;
+  });
 }
 
 }  // namespace
@@ -89,9 +96,7 @@ void LotKeeper::step() try {
     if (worker_.stopping()) throw LotKeeperStopped();
     worker_.beat();
   });
-  Offset newest_split = late_split_;
-  for (const auto& [product, bookings] : split_bookings(journal, account_))
-    newest_split = std::max(newest_split, bookings.back().second);
+  const Offset newest_split = std::max(late_split_.load(), last_split_entry(journal, account_));
   if (const auto row = kept_fold::find(journal, account_, replayed_lots_row); row && row->offset >= newest_split) return;
   for (int replay = 0; replay < lot_replays_max; ++replay)
     if (const Offset end = journal.committed(account_); restate(journal))

@@ -10,7 +10,7 @@
 #include "files/time_text.hpp"
 #include "messages/codes.hpp"
 #include "node/storage/users/provider_sources.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 
 namespace tally {
 namespace {

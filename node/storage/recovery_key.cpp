@@ -9,7 +9,7 @@
 
 #include "messages/assert.hpp"
 #include "node/core/failure.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 #include "persistence/sha256.hpp"

@@ -19,7 +19,7 @@
 #include "messages/json_codec.hpp"
 #include "messages/utf8.hpp"
 #include "node/client/unreadable_ratio.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 
 namespace tally {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "actors/signal/stop_ratio.hpp"
 #include "node/client/unreadable_ratio.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {

@@ -6,7 +6,7 @@
 #include "app/gateway/users/peer_address.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/core/control/line_socket.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 
 namespace tally {
 namespace {

@@ -10,7 +10,7 @@
 #include "app/gateway/users/peer_address.hpp"
 #include "messages/json_codec.hpp"
 #include "node/cluster/certificates/drafting.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 
 namespace tally {
 

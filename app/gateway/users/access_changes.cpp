@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "messages/codes.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "app/gateway/users/totp.hpp"
 #include "app/gateway/users/user_rules.hpp"
 #include "app/gateway/users/users.hpp"

@@ -6,7 +6,7 @@
 
 #include <stdexcept>
 
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "messages/hex.hpp"
 
 namespace tally {

@@ -1,5 +1,5 @@
 // Redemption of invitation and password reset links. access_changes.cpp creates them.
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "app/gateway/users/totp.hpp"
 #include "app/gateway/users/user_rules.hpp"
 #include "app/gateway/users/users.hpp"

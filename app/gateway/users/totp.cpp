@@ -10,7 +10,7 @@
 #include <cctype>
 #include <vector>
 
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "files/time_text.hpp"
 #include "app/gateway/users/users.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "app/gateway/users/user_rules.hpp"
 #include "messages/utf8.hpp"
 

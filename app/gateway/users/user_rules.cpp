@@ -1,7 +1,7 @@
 // Validation rules for changes to console users. `of` is the investor or signal source that a user represents.
 #include "app/gateway/users/user_rules.hpp"
 
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "app/gateway/users/users.hpp"
 
 namespace tally {

@@ -9,7 +9,7 @@
 
 #include "files/wall_time.hpp"
 #include "app/gateway/users/peer_address.hpp"
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "app/gateway/users/user_rules.hpp"
 
 namespace tally {

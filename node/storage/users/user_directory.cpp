@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {

@@ -4,7 +4,7 @@
 
 #include "actors/rules/capital.hpp"
 #include "node/core/failure.hpp"
-#include "node/views/effective_order.hpp"
+#include "node/storage/effective_order.hpp"
 #include "node/views/statements/period_ledger.hpp"
 
 namespace tally {

@@ -1,4 +1,4 @@
-#include "node/storage/users/secret.hpp"
+#include "node/storage/secret.hpp"
 
 #include <sys/random.h>
 

@@ -1,4 +1,4 @@
-#include "node/views/effective_order.hpp"
+#include "node/storage/effective_order.hpp"
 
 #include <algorithm>
 
