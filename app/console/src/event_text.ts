@@ -133,6 +133,7 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   BufferAdjusted: ({ shares }) =>
     `Adjusted the rounding buffer: ${listed(...shares.map(({ amount = '0', subscription }) => `${signed(amount)} of ${subscription}`))}`,
   LotsTransferred: ({ delivery }) => `Transferred the cost basis of ${delivery.into} to ${delivery.receiver}`,
+  LotsRestated: ({ product }) => `Restated the lots of ${product} after a late split`,
   LotsReceived: ({ delivery }) => `Received the cost basis of ${delivery.into} from ${delivery.subscription}`,
 
   // Terms and groups
