@@ -471,10 +471,10 @@ no JSON
   CHECK(unwritten.code == exit_failed);  // it is booked, and its key is where it can be read
   CHECK(unwritten.err.find("--key seven") != std::string::npos);
   CHECK(shell.tally("investor deposit ada 7 --key seven").out.find("was already processed") != std::string::npos);
-  CHECK(shell.tally("investor deposit adaa 7").err.find("Did you mean 'ada'?") != std::string::npos);
+  CHECK(shell.tally("investor deposit adaa 7").err.find("Did you mean ada?") != std::string::npos);
   const Ended nobodys = shell.tally("investor withdraw aada 7");
   CHECK(nobodys.code == exit_denied);
-  CHECK(nobodys.err.find("Did you mean 'ada'?") != std::string::npos);
+  CHECK(nobodys.err.find("Did you mean ada?") != std::string::npos);
   one_line_of_error(shell.tally("risk budget trend=40"), exit_usage);
   CHECK(shell.tally("risk budget trent=0.4 --as-typed").out.find("no signal has been received from source 'trent'") !=
         std::string::npos);

@@ -96,7 +96,7 @@ TEST_CASE("What is wrong with a message is said with its path") {
       {R"({"message":"Nonsense"})", "$.message: unknown message 'Nonsense'"},
       {signal(R"("schema_version":0,)" + signal_fields), "$.schema_version: must be at least 1"},
       {signal(R"("schema_version":999,)" + signal_fields),
-       "$.schema_version: is newer than version 3, the newest that this program supports"},
+       "$.schema_version: is newer than version 4, the newest that this program supports"},
       {signal(R"("schema_version":1.0,)" + signal_fields), "$.schema_version: must be an integer"},
       {signal(R"("schema_version":70000,)" + signal_fields), "$.schema_version: integer out of range"},
       {signal(R"("key":"k","source":"s","product":"p")"), "$.direction: missing"},

@@ -310,7 +310,9 @@ TEST_CASE_METHOD(BackedUpJournal, "A new key encrypts the earlier copies too, an
   add_backup_copy(data, folder, backup_day(32), check_files);
   CHECK_FALSE(fs::exists(plain));
   std::vector<Offset> ends;
-  for (const BackupCopy& copy : copies_of_series(newest().series, key)) ends.push_back(restored_end(copy.name()));
+  for (const fs::path& series : backup_series_in(folder))
+    for (const BackupCopy& copy : copies_of_series(series, key)) ends.push_back(restored_end(copy.name()));
+  std::ranges::sort(ends);
   CHECK(ends == std::vector<Offset>{5, 10, 15});
   CHECK(recovery_key_of(other) == key);
   CHECK(backup_folder_of(other) == folder);

@@ -393,7 +393,8 @@ TEST_CASE("A damaged user file blocks all logins, gives a remedy, and is left un
     CHECK_THROWS_AS(fixture.people->by_session(cookie), Damaged);
     CHECK_THROWS_AS(fixture.people->log_in("ada", valid_password, local_client_address), Damaged);
     CHECK_THROWS_AS(fixture.people->add("eve", Role::auditor, "", valid_password, "ada"), Damaged);
-    CHECK_THROWS_WITH(fixture.people->create_setup_token(), ContainsSubstring("users.log") && ContainsSubstring("from a backup"));
+    CHECK_THROWS_WITH(fixture.people->create_setup_token(),
+                      ContainsSubstring("users.log") && ContainsSubstring("from a restored backup"));
     CHECK(read_file(fixture.file()) == damaged);
   }
   write_private_file_atomically(fixture.file(), intact);

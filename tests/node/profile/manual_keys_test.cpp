@@ -74,7 +74,8 @@ feeds: [{feed: f, tape: t, begin: now, latenessMs: 0, products: [{product: SAP, 
 }
 
 TEST_CASE("Omitted keys have the values of the default profile, except for the risk limits") {
-  const Profile full = read_profile(TALLY_SOURCE_DIR "/cfg/default.yaml");
+  Profile full = read_profile(TALLY_SOURCE_DIR "/cfg/default.yaml");
+  full.account.needs_cover = {true, true};  // only its limits let the investors share a shortfall
   const Profile brief = read_profile_text(with_yaml_value(example("account:"), {"account", "account"}, "demo"), "p.yaml");
   CHECK(same_content(brief.account, full.account));
   CHECK(same_content(brief.venue, full.venue));

@@ -21,7 +21,9 @@ bool check_webhook(std::string_view input) {
   const Time now{at_ms * ns_per_ms};
   SignalRow opposite{};
   opposite.offset = 7;
-  opposite.key = key_for_alert(alert, {}, now);
+  WebhookAlert earlier = alert;
+  if (alert.side) earlier.side = alert.side == Side::buy ? Side::sell : Side::buy;
+  opposite.key = key_for_alert(earlier, {}, now);
   opposite.direction = Direction{static_cast<std::int8_t>(alert.direction.value > 0 ? -1 : 1)};
   expect(key_for_alert(alert, {&opposite, 1}, now) != opposite.key, "a change of direction is no duplicate");
   const auto transition = decode_transition_key(relayed_key_for_alert(alert, at_ms));
