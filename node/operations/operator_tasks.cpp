@@ -7,6 +7,7 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/rules/payments/small_balance.hpp"
+#include "actors/treasury/fees/price_doubt.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
 #include "actors/treasury/plans/plans.hpp"
@@ -120,6 +121,28 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
       add_payout_task(investor, payout.hold, tasks);
 }
 
+// A booked split clears the jump that it explains. A jump that remains near its date therefore contradicts it.
+void add_contradicted_split_tasks(const TreasuryState& treasury, Time now, TaskList& tasks) {
+  constexpr std::int64_t window_ns = 7 * ns_per_day;
+  for (const auto& [product, market] : treasury.markets) {
+    if (market.open == 0 || !may_have_split(treasury, product, now)) continue;
+    const PriceJump& jump = *market.last_jump;
+    const std::uint64_t split = find_fact(treasury.facts, product, [&](const FactRecord& record) {
+      return record.fact.kind == FactKind::split && record.status != FactStatus::scheduled &&
+             std::abs(jump.at - record.fact.effective_at) <= window_ns;
+    });
+    if (split == 0) continue;
+    tasks.add(problem_of(
+        Code::WITHDRAWAL_WAITING, Severity::warning,
+        phrase("The price of {} contradicts its split (fact {}), so its holders' equity may be wrong, and their "
+               "withdrawals may be held.",
+               product, split),
+        "",
+        phrase("If the split is a mistake, {}. Otherwise confirm the price{}.", suggest(UNDO, "fact", split, "wrong split"),
+               in_terminal(phrase(" with `tally price confirm {}`", product)))));
+  }
+}
+
 void add_closed_market_tasks(ShardReading& reading, TaskList& tasks) {
   reading.for_each<Investor>([&](Symbol key, const Investor::State& state) {
     if (!state.withdrawal || !state.withdrawal->awaits_open) return;
@@ -130,7 +153,12 @@ void add_closed_market_tasks(ShardReading& reading, TaskList& tasks) {
   });
 }
 
-void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
+void add_mismatch_task(const TreasuryState& treasury, const PositionMismatch& mismatch, TaskList& tasks) {
+  if (mismatch.rule == Code::SHORTFALL_UNCOVERED && !treasury.instructions.uncovered.any() &&
+      mismatch.source_direction.value != 0)
+    return tasks.add(Code::POSITIONS_DIFFER, mismatch.subscription.text(),
+                     phrase("The entry of {} was denied before an operator chose who covers a shortfall.", mismatch.subscription),
+                     offer("To enter late", ENTER, mismatch.subscription));
   const RefusalKind kind = row_of_code(mismatch.rule.text()).refusal.kind;
   const bool retry_would_be_denied =
       kind == RefusalKind::by_design || kind == RefusalKind::terms || mismatch.rule == Code::INACTIVE;
@@ -166,6 +194,7 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
   TaskList tasks;
   const TreasuryState& treasury = reading.state<Treasury>(account);
   add_treasury_tasks(treasury, tasks);
+  add_contradicted_split_tasks(treasury, now, tasks);
   add_cash_tasks(reading, account, now, tasks);
   add_closed_market_tasks(reading, tasks);
   for (const PositionMismatch& mismatch : mismatches) {
@@ -176,7 +205,7 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
          rule == Code::CLOSED_OUT || rule == Code::PROTECTIVE_STOP);
     if (mismatch.status == MismatchStatus::missed && !is_deliberately_flat && rule != Code::ACCEPTED &&
         !is_explained_by_plan(treasury, mismatch, reading))
-      add_mismatch_task(mismatch, tasks);
+      add_mismatch_task(treasury, mismatch, tasks);
   }
   std::vector<HealthProblem> rows;
   tasks.append_to(rows);

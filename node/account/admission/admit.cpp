@@ -6,6 +6,7 @@
 
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
 #include "actors/rules/price_jump.hpp"
 #include "actors/treasury/facts/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -62,12 +63,36 @@ std::string check_command_against_state(Message& command, AdmissionContext& cont
   return refusal_by_valuation(command, context);
 }
 
+// Whether a split is dated now, while the product is trading and neither its price nor the broker's position shows one. An old
+// price proves nothing, because a split that is booked before the open precedes its price.
+bool is_unsupported_split(const AccountFact& split, AdmissionContext& context) {
+  constexpr std::int64_t price_age_ns_max = 15 * 60 * ns_per_s, jump_age_ns_max = 7 * ns_per_day;
+  if (split.kind != FactKind::split || split.effective_at != context.now) return false;
+  const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
+  const auto held = treasury.markets.find(split.product);
+  const auto mark = context.market->mark(split.product);
+  if (held == treasury.markets.end() || held->second.open == 0 || !mark || context.now - mark->at > price_age_ns_max)
+    return false;
+  const HeldMarket& market = held->second;
+  const auto jumps = [&](Price from, Price to) { return is_price_jump(from, to, treasury.price_jump_factor); };
+  const bool has_jumped = jumps(market.price.value_or(mark->price), mark->price) ||
+                          (market.last_jump && context.now - market.last_jump->at <= jump_age_ns_max);
+  const bool has_drift = std::ranges::any_of(treasury.drifts, [&](const auto& drift) {
+    return drift.second.kind == DriftKind::position && drift.second.product == split.product;
+  });
+  return !has_jumped && !has_drift && jumps(Price::from_units(split.new_shares), Price::from_units(split.old_shares)) &&
+         context.reading().state<RiskAuthority>(context.account).prices.live;
+}
+
 void add_fact_warnings(const BookFact& command, AdmissionContext& context) {
   const AccountFact& fact = *command.fact;
   if (!context.journal || !context.market || !has_plausibility_checks(fact.kind)) return;
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
   std::ranges::move(plausibility_warnings_for(treasury, fact, context.market->mark(fact.product), command.holders),
                     std::back_inserter(context.notes));
+  if (is_unsupported_split(fact, context))
+    context.notes.push_back("the split is dated now, but neither the price of " + std::string(fact.product.text()) +
+                            " nor the broker's position shows one. Check the product, and give the split's ex-date");
 }
 
 void add_price_warning(const ResolveDrift& command, AdmissionContext& context) {

@@ -249,6 +249,19 @@ class LiveMarks(DailyAccount):
         self.signal("ann", "long")
         self.until(lambda: self.broker.fills)
 
+    def test_an_undated_split_that_the_price_does_not_show_needs_confirmation_and_raises_a_task(self):
+        def status():
+            return self.run_tally("status", "--data", "node").stdout
+
+        self.hold()
+        self.assertIn("POSSIBLE_TYPO: the split is dated now", self.run_tally(*"fact split SPY 10:1 --data node".split()).stderr)
+        self.command("fact", "split", "SPY", "10:1", "--as-typed")
+        self.go_to(0, 16)
+        self.signal("bob", "long")  # journals the quote
+        undo = self.until(lambda: re.search(r"(?s)contradicts its split.*tally (undo fact \d+)", status()))
+        self.command(*undo[1].split(), "--reason", "mistyped")
+        self.until(lambda: "contradicts" not in status())
+
     def test_a_deposit_after_a_night_off_shows_the_equity_at_the_present_price(self):
         self.hold()
         self.stack.kill()
