@@ -97,6 +97,8 @@ void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& 
   if (!line.as_typed) settle_doubts(line, doubts_about_command(node, line.where, message));
   Message recorded = message;
   CommandResult result = submit_payment(node, recorded, {}, line.producer());
+  if (const auto* signal = get_if<SendSignal>(&message); signal && !line.as_typed)
+    refuse_mistyped_source(node, *signal, result.answer);
   print_command_result(line, node, recorded, std::move(result), more);
 }
 

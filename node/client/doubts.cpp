@@ -5,6 +5,7 @@
 #include "actors/investor/investor.hpp"
 #include "actors/treasury/facts/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "actors/treasury/valuation.hpp"
 #include "actors/rules/proportion.hpp"
 #include "files/tables/number_text.hpp"
 #include "messages/codes.hpp"
@@ -12,6 +13,7 @@
 #include "node/account/admission/opaque_keys.hpp"
 #include "node/account/denials.hpp"
 #include "node/client/account_trial.hpp"
+#include "node/client/cascade_events.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/money_for_people.hpp"
@@ -44,17 +46,26 @@ Doubts doubts_about_withdrawal(const OpenedJournal& opened, const Where& where, 
           money_for_people(withdrawal.amount) + " would sell and withdraw everything"};
 }
 
-Doubts doubts_about_sources(const OpenedJournal& opened, std::span<const SignalSourceId> named) {
+std::optional<SignalSourceId> similar_source(SignalSourceId source, const std::set<SignalSourceId>& known) {
+  const auto similar = std::ranges::find_if(known, [&](SignalSourceId one) { return is_typo_of(source.text(), one.text()); });
+  return similar == known.end() || known.contains(source) ? std::nullopt : std::optional(*similar);
+}
+
+// A signal alone does not prove its source's name, because it may have been mistyped too.
+Doubts doubts_about_sources(const OpenedJournal& opened, std::span<const SignalSourceId> named, bool is_plan) {
   StartingPoint point = starting_point(*opened.journal, opened.account);
-  std::set<SignalSourceId> known = std::move(point.sources);
-  known.merge(point.strategies);
+  std::set<SignalSourceId> used = std::move(point.strategies);
   ShardReading reading(*opened.journal, opened.account);
-  for (const SubscriptionBook& book : reading.state<Treasury>(opened.account).subscriptions) known.insert(book.source);
+  const TreasuryState& treasury = reading.state<Treasury>(opened.account);
+  for (const SubscriptionBook& book : treasury.subscriptions) used.insert(book.source);
+  for (const auto& [name, plan] : treasury.plans.offered)
+    for (const PlanPart& part : plan.parts) used.insert(part.source);
   Doubts doubts;
   for (const SignalSourceId source : named) {
-    const auto similar = std::ranges::find_if(known, [&](SignalSourceId one) { return is_typo_of(source.text(), one.text()); });
-    if (similar != known.end() && !known.contains(source))
-      doubts.push_back("the signal source '" + std::string(source.text()) + "' is unknown, and resembles '" +
+    if (used.contains(source) || (is_plan && !point.sources.contains(source))) continue;  // a plan's unknown source is refused
+    if (const auto similar = similar_source(source, used).or_else([&] { return similar_source(source, point.sources); }))
+      doubts.push_back("the signal source '" + std::string(source.text()) + "' is " +
+                       (point.sources.contains(source) ? "not in use" : "unknown") + ", and resembles '" +
                        std::string(similar->text()) + '\'');
   }
   return doubts;
@@ -80,8 +91,28 @@ Doubts doubts_about_command(NodeAccess& node, const Where& where, Message comman
   if (const auto* withdrawal = get_if<WithdrawFunds>(&command); withdrawal && withdrawal->immediate)
     return doubts_about_withdrawal(opened(), where, *withdrawal);
   const std::vector<SignalSourceId> sources = command_parties(command).named_sources;
-  if (sources.empty() || std::holds_alternative<SetPlan>(command)) return {};  // a plan's unknown source is always refused
-  return doubts_about_sources(opened(), sources);
+  return sources.empty() ? Doubts{} : doubts_about_sources(opened(), sources, std::holds_alternative<SetPlan>(command));
+}
+
+void refuse_mistyped_source(NodeAccess& node, const SendSignal& signal, const CommandAnswer& answer) try {
+  const auto reached_nobody = [](const Event& event) {
+    const auto* received = get_if<SignalReceived>(&event.body);
+    return received && received->subscriptions.empty();
+  };
+  if (!any_event(answer.cascade, reached_nobody)) return;
+  const auto journal = node.journal();
+  ShardReading reading(*journal, node.account());
+  const TreasuryState& treasury = reading.state<Treasury>(node.account());
+  std::set<SignalSourceId> followed;
+  for (const SubscriptionBook& book : treasury.subscriptions)
+    if (book.is_active || stake_of(treasury, book).position != Quantity{} || book.source == signal.source)
+      followed.insert(book.source);
+  if (const auto similar = similar_source(signal.source, followed))
+    throw Denied("denied " + std::string(text_of(Code::POSSIBLE_TYPO)) + ": nobody follows the signal source '" +
+                 std::string(signal.source.text()) + "', which resembles '" + std::string(similar->text()) +
+                 "'. The signal changed no position. Correct the source, or use `tally signal send --as-typed`");
+} catch (const Unreachable&) {
+  return;  // the signal's result still holds
 }
 
 void refuse_doubts(const Doubts& doubts) {

@@ -14,6 +14,10 @@ Doubts doubts_about_amount(const std::string& text);
 // recorded command has none.
 Doubts doubts_about_command(NodeAccess& node, const Where& where, Message command);
 
+// Throws Denied if nobody follows the signal's source, and it resembles a followed one. It is called with the signal's result,
+// so that no signal waits for the check.
+void refuse_mistyped_source(NodeAccess& node, const SendSignal& signal, const CommandAnswer& answer);
+
 // Throws Denied if there are doubts.
 void refuse_doubts(const Doubts& doubts);
 

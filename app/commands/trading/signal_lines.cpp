@@ -11,6 +11,7 @@
 #include <ext/stdio_filebuf.h>
 #include <fstream>
 #include <iostream>
+#include <set>
 
 #include "app/commands/reconnecting_access.hpp"
 #include "app/commands/submit.hpp"
@@ -38,9 +39,14 @@ std::string plain_text(const json::value& value) {
   return {text, end};
 }
 
-json::object submit_signal_line(NodeAccess& node, const std::string& producer, const SendSignal& signal) {
+// `checked` holds the sources that have passed the check for a typo, which may replay the journal.
+json::object submit_signal_line(NodeAccess& node, const std::string& producer, const SendSignal& signal,
+                                std::set<SignalSourceId>& checked) {
+  constexpr std::size_t checked_max = 1'024;
   const auto [answer, repeated] = submit_once(node, signal, producer);
   require_booked(answer, signal);
+  if (!checked.contains(signal.source)) refuse_mistyped_source(node, signal, answer);
+  if (checked.size() < checked_max) checked.insert(signal.source);
   json::array intents, orders;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
@@ -127,6 +133,7 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
   std::istream& in = is_stdin ? lines : opened;
   std::signal(SIGPIPE, SIG_IGN);  // keep sending signals even if the reader of the responses exits
   ReconnectingAccess node(line.where);
+  std::set<SignalSourceId> checked;
   ExitCode code = exit_done;
   std::size_t number = 0, refused = 0;
   for (std::string text;;) {
@@ -139,7 +146,7 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
       const ParsedSignal input = parse_signal_line(text, source);
       response["key"] = input.signal.key.text();
       const json::object answer = send_despite_ratio_error(input.ratio_error, [&] {
-        return node.ask([&](NodeAccess& account) { return submit_signal_line(account, line.producer(), input.signal); });
+        return node.ask([&](NodeAccess& account) { return submit_signal_line(account, line.producer(), input.signal, checked); });
       });
       for (const auto& field : answer) response[field.key()] = field.value();
     } catch (const Unreachable& unreachable) {  // the node is down, so later lines cannot be sent either

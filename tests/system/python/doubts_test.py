@@ -40,6 +40,18 @@ class Doubts(AccountTest):
             self.do("investor " + line + " --another")
         self.assertEqual(self.equity(), {"bob-lee": 2000, "bob-le": 3, "client-a": 1500, "client-b": Decimal("0.5")})
 
+    def test_a_signal_of_a_mistyped_source_is_denied_and_does_not_make_that_source_known(self):
+        send = "signal send --product SPY --direction flat --source "
+        self.fails(send + "bob-le", 3, "POSSIBLE_TYPO: nobody follows the signal source 'bob-le', which resembles 'bob-lee'")
+        self.write("lines.jsonl", '{"product_id": "SPY", "direction": "flat"}\n' * 2)
+        self.fails("signal queue lines.jsonl --source bob-le", 3, "2 of 2 lines failed")
+        for source in "bob-le --as-typed", "desk":
+            self.assertIn("no subscription follows it", self.do(send + source))
+        self.write("plan.yaml", "parts: [{source: bob-le, product: SPY, weight: 1, risk: 1, leverage: 1}]")
+        for line in ("subscription add s --investor bob-lee --source bob-le --product SPY --capital 5 --risk 1 --leverage 1",
+                     "plan create p --file plan.yaml"):
+            self.fails(line, 3, "resembles 'bob-lee'")
+
     def test_a_retry_raises_no_doubt(self):
         for line in "fact dividend SPY 1 --key d", "investor withdraw bob-lee 1500 --immediate --key w":
             self.do(line)
