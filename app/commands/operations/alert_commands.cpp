@@ -109,7 +109,9 @@ void acknowledge_alerts(const CommandLine& line, const AlertArguments& arguments
   if (std::ranges::none_of(status.open_alerts().groups(),
                            [&](const auto& row) { return acknowledged.covers(row.second.newest); }) &&
       std::ranges::none_of(status.facts().outages, [&](const auto& row) { return acknowledged.covers(row.second); }))
-    throw CommandFailed(exit_not_found, "no open critical alert matches. `tally alert list` shows the open alerts.");
+    throw CommandFailed(exit_not_found, acknowledged.rule == Code::SIGNALS_MAY_BE_LOST
+                                            ? "no such task is open. `tally status` shows the sources that have one."
+                                            : "no open critical alert matches. `tally alert list` shows the open alerts.");
   submit_and_print(line, *node, acknowledged);
 }
 

@@ -38,7 +38,7 @@ bool may_sell_short(const Where& where, Symbol account, std::vector<SignalSource
 
 void choose_cover(const CommandLine& line, const std::string& answer) {
   if (answer == "close-out") return set_close_out(line, {fresh_key(), parsed<OperatorId>(line.by, "--by"), {}, true});
-  if (answer == "all") return set_shared_shortfall(line, true);
+  if (answer == "share") return set_shared_shortfall(line, true);
   if (answer == "guarantor")
     return answer_question({"", "Guarantor, usually the manager"}, "", true,
                            [&](const std::string& name) { set_guarantor(line, name); });
@@ -79,7 +79,7 @@ void ask_who_covers(const CommandLine& line, const std::vector<SignalSourceId>& 
   std::cerr << "With a short position or leverage, one investor can lose more than they have. Who covers that shortfall?\n"
                "  close-out  Such positions are closed before the investor's equity is gone (recommended)\n"
                "  guarantor  One investor bears it first\n"
-               "  all        All investors share it, even those who hold only cash\n"
+               "  share      All investors share it, even those who hold only cash\n"
             << (denies_shorts ? "  long-only  Nobody, because the account never sells short\n" : "")
             << "  later      Such entries stay denied\n";
   answer_question({"", "Your choice", "later"}, "", true, [&](const std::string& answer) { choose_cover(line, answer); });

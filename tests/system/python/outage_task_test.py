@@ -32,6 +32,7 @@ class Outages(DailyAccount):
         self.restart(600)
         self.assertEqual({source: task["severity"] for source, task in self.tasks().items()}, {"ann": "warning"})
         self.restart(3)
+        self.assertIn("`tally status`", self.run_tally("alert", "ack", "SIGNALS_MAY_BE_LOST", "anm", "--data", "node").stderr)
         [command] = self.tasks()["ann"]["commands"]
         self.tally(*shlex.split(command)[1:])
         self.assertFalse(self.tasks())

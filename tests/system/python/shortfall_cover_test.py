@@ -84,6 +84,21 @@ class ShortfallCover(lifecycle_test.Fund):
         shell.expect_exit(0)
         self.assertEqual(self.entry("short", "other"), -200)
 
+    def test_a_denied_entry_can_be_entered_late_after_the_choice(self) -> None:
+        self.open_club(NO_CHOICE)
+        self.run_line("investor deposit bob 100000")
+        shell = Shell(self)
+        add = f"subscription add cy --investor cy --source desk {TERMS} --leverage 1"
+        self.run_line(add)
+        self.assertEqual(self.entry("short"), 0)
+        shell.enter("tally " + add.replace("add cy", "add more").replace("desk", "other"))
+        shell.answer(("Your choice", "share"))
+        shell.expect_exit(0)
+        self.eventually(lambda: "tally subscription enter cy" in self.run_tally("status", "--data", "data").stdout)
+        self.run_line("subscription enter cy")
+        self.bar()
+        self.assertEqual(self.json("subscription list")[0]["position"], "-100")
+
     def test_init_makes_no_choice_by_itself(self) -> None:
         for data, options, is_denied in (("plain", [], True), ("shared", ["--share-shortfall", "yes"], False)):
             self.tally("init", "--yes", "--no-console", "--data", data, *options)
