@@ -29,10 +29,13 @@ std::string mid_defect(const NettingBook::State& state, Time now) {
   return {};
 }
 
-// Whether waiting could bring no better mid.
+// Whether waiting could bring no better mid. A bar's price always needs one check, which a host that fills orders at the next
+// open defers until then.
 bool has_current_mid(const NettingBook::State& state, Time now) {
-  return mid_usable(state, now) && state.mid->state == BookState::two_sided && state.mid->at > state.priced_after &&
-         now - state.mid->at <= state.mid_wait_ms * ns_per_ms;
+  if (!mid_usable(state, now)) return false;
+  const MidPriceCaptured& mid = *state.mid;
+  const bool is_offered = mid.source.contains("bar") ? state.mid_wait.checks > 0 : mid.state == BookState::two_sided;
+  return is_offered && mid.at > state.priced_after && now - mid.at <= state.mid_wait_ms * ns_per_ms;
 }
 
 // None if the members must wait no longer.
@@ -72,10 +75,7 @@ void select_for_cross(const NettingBook::State& state, std::vector<Member>& memb
 }
 
 void keep_first_side(std::vector<Member>& members) {
-  const auto urgency = [](const Member& member) {
-    const bool exits = member.wish.close != Quantity{};
-    return std::tuple(!exits, exits ? member.age : 0, sign(member.wanted()));
-  };
+  const auto urgency = [](const Member& member) { return std::pair(member.wish.close == Quantity{}, sign(member.wanted())); };
   const int side = sign(std::ranges::min(members, {}, urgency).wanted());
   std::erase_if(members, [&](const Member& member) { return sign(member.wanted()) != side; });
 }

@@ -14,7 +14,7 @@ bool mid_usable(const NettingBook::State& state, Time now);
 // Reduces `members` to those that form the next shared batch: all, one side, or none while they wait for a mid.
 void select_for_cross(const NettingBook::State& state, std::vector<Member>& members, const Moment& moment, Output& out);
 
-// Keeps the side of the oldest exit. Without an exit, the sellers stay, because their proceeds may pay for the purchases.
+// Keeps the side that has an exit. If both or neither do, the sellers stay, because their proceeds may pay for the purchases.
 void keep_first_side(std::vector<Member>& members);
 
 }  // namespace tally::netting

@@ -157,11 +157,10 @@ std::optional<ExchangeRate> Run::rate_of(const std::string& currency) const {
 void Run::show(const BarObserved& bar) {
   const std::size_t series = engine_.series_of(bar.product);
   if (series >= half_spreads_.size()) return;
+  market_.show(bar, half_spreads_[series], source);
+  // Without quotes, entries are still sized by the last close at the open. The mid is the open, at which orders fill.
   const BarObserved* last = broker_has_quotes(config_) ? nullptr : engine_.last_bar(series);
-  if (!last || bar.closed_at <= last->closed_at) return market_.show(bar, half_spreads_[series], source);
-  const Price close = mark(bar.product);  // without quotes, it is still the newest price at the open
-  const BarObserved unchanged{bar.product, close, close, close, close, {}, bar.opened_at, bar.closed_at};
-  market_.show(unchanged, half_spreads_[series], source);
+  if (last && bar.closed_at > last->closed_at) market_.set(MarkCaptured{bar.product, mark(bar.product), source, bar.closed_at, {}});
 }
 
 std::vector<Figure> Run::figures(const std::optional<EquityReport>& equity) const {

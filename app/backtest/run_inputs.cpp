@@ -55,6 +55,8 @@ void Run::take_signals(Time now) {
 void Run::renew_mark(ProductId product, Time now) {
   const BarObserved* last = last_bar(product);
   if (!last || last->closed_at >= now) return;
+  const LastBar shown = market_.last_bar(product);
+  if (shown.length_ns > 0 && shown.closed_at - last->closed_at >= shown.length_ns) return;  // the next bar is open
   BarObserved current = *last;
   current.close = mark(product);
   current.closed_at = distinct_from_none(now);

@@ -56,8 +56,7 @@ void Run::take_plan_command(Time now) {
       (withdrawal && record_.plan()->is_spent(withdrawal->investor)))
     return;
   if (next.at_open) engine_.open_for_command(*chunk_);
-  for (const BarSource& bars : config_.bars)
-    if (current_price(bars.product) == mark(bars.product)) renew_mark(bars.product, now);
+  for (const BarSource& bars : config_.bars) renew_mark(bars.product, now);
   if (const auto* rebalance = get_if<RebalanceInvestors>(&next.command); rebalance && has_open_payout(engine_, config_)) {
     if (std::ranges::count(postponed_, rebalance->plan, &RebalanceInvestors::plan) == 0) postponed_.push_back(*rebalance);
     return plan_visit(now);

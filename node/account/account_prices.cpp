@@ -29,10 +29,13 @@ void AccountNode::see_venue_bars(std::span<const BarObserved> received) {
 
 // Updates the prices. If the clock is driven by bars, also advances the time.
 void AccountNode::see(std::span<const BarObserved> bars, const std::string& source) {
+  // The netting book recognizes a bar's price by its source. That of a feed names only the tape.
+  const std::string mid_source = steps_->crosses_at_open() && !source.contains("bar") ? source + ":bar-close" : source;
   std::vector<MarkCaptured> marks;
   for (const BarObserved& bar : bars) {
-    market_.show(bar, half_spread_of(bar.product), source);
+    market_.show(bar, half_spread_of(bar.product), mid_source);
     marks.push_back({bar.product, bar.close, source, bar.closed_at, {}});
+    if (mid_source != source) market_.set(marks.back());
   }
   if (time_->mode() != TimeAuthority::Mode::live)
     for (const BarObserved& bar : bars) time_->set(bar.closed_at);

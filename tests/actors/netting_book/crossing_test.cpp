@@ -34,6 +34,19 @@ TEST_CASE("Opposite intents wait for a current mid, and are crossed at it") {
   CHECK(book.give({book.approved(1)}) == Book::Lines{"crossed BTC-USD#1 3 at 101 a=3 b=-3", "ordered BTC-USD#1 buy 2"});
 }
 
+TEST_CASE("A bar's close is never crossed at before the host has been asked for a newer price") {
+  Book book = Book::ready();
+  const auto of_bar = [&](const char* price, BookState state) {
+    MidPriceCaptured mid = book.mid(price, state);
+    mid.source = "venue:bar-close";
+    return mid;
+  };
+  book.give({of_bar("100", BookState::two_sided)});
+  CHECK(book.give({book.wish("a", "0", "5"), book.wish("b", "0", "-5")}) == Book::Lines{"deadline mid:1 in 0"});
+  book.give({of_bar("90", GENERATE(BookState::two_sided, BookState::locked)), book.reached("mid:1")});
+  CHECK(book.give({book.approved(1)}) == Book::Lines{"crossed BTC-USD#1 5 at 90 a=5 b=-5"});
+}
+
 TEST_CASE("If no newer mid comes, a recent one is used, but never a delayed quote") {
   const auto [age_ms, age_ms_max, expected] = GENERATE(table<std::int64_t, std::int64_t, const char*>({
       {56'000, 60'000, "crossed BTC-USD#1 5 at 100 a=5 b=-5"},

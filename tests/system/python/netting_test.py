@@ -63,10 +63,13 @@ class NettingTest(BacktestTest):
     def test_a_backtest_crosses_at_the_next_open(self):
         self.write("bear.csv", f"date,direction\n{DAYS[4]},short\n")
         with_file = "strategies: [{file: bull.yaml, bind: {main: SPY}}]\nsignals: [{source: bear, file: bear.csv}]\n"
+        self.write("late.csv", "time,direction\n2024-01-06T00:00:01Z,short\n")  # a second after Friday's close
         for sources, more in [(STRATEGIES, ""), (with_file, ""), (STRATEGIES, "costs: {halfSpreadTicks: 0}\n"),
-                              (STRATEGIES, "netting: {windowMs: 500}\n")]:
+                              (STRATEGIES, "netting: {windowMs: 500}\n"), (STRATEGIES, "broker: {quotes: false}\n"),
+                              (with_file.replace("bear.csv", "late.csv"), "netting: {windowMs: 2000}\n")]:
             with self.subTest(sources=sources, more=more):
-                self.assertEqual(self.backtest_trades(sources, more), [(DAYS[5], side, 100, 90, 0) for side in ("buy", "sell")])
+                size = 99 if "quotes" in more else 100  # the broker's terms cap an entry by its cash
+                self.assertEqual(self.backtest_trades(sources, more), [(DAYS[5], side, size, 90, 0) for side in ("buy", "sell")])
 
     def test_an_exit_is_netted_with_an_entry_that_waits_for_the_opening_quote(self):
         self.write("bear.yaml", "strategy: bear\nuniverse: [main]\ntimeframes: {anchor: 1d}\n"
