@@ -357,8 +357,8 @@ class PlanRun:
         The change since the last check must also pass `check`. If some investors have their `own` check, the others look on.
         """
         def find_faults(seen: Observation) -> list[str]:
-            faults = [row["text"] for row in seen.problems + seen.tasks
-                      if row["code"] not in ("PERIOD_TO_CLOSE", *expected_tasks)]
+            faults = [row["text"] for row in seen.problems + seen.tasks  # no source signals while the node is off
+                      if row["code"] not in ("PERIOD_TO_CLOSE", "SIGNALS_MAY_BE_LOST", *expected_tasks)]
             faults += [row["reason"] for row in seen.mismatches.values()
                        if row["rule"] != "PROTECTIVE_STOP" and row["investor"] not in [*SAVERS, *self.stack.departed]]
             faults += self.check_positions(seen) + ["an investment or an accrual waits"] * (not self.has_caught_up())
