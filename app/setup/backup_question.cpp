@@ -56,7 +56,7 @@ void ask_for_backups(const DataDirectory& data, const DataDirectory& settings, c
 
 RecoveryKey confirmed_recovery_key(const DataDirectory& data, const std::string& folder, const std::string& key_file,
                                    bool interactive) {
-  const RecoveryKey own = recovery_key_of(data);
+  RecoveryKey own = recovery_key_of(data);
   if (key_file.empty() && (!interactive || !own.empty())) return own;
   const RecoveryKey offered = own.empty() ? RecoveryKey::generate() : own;
   if (key_file.empty())

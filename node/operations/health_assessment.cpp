@@ -290,9 +290,9 @@ std::vector<ProductId> rates_to_quote(const HealthObservations& observed) {
 
 void mark_if_outdated(HostedHealth& health, std::chrono::nanoseconds age) {
   if (age < std::chrono::minutes(1) || is_status_unknown(health)) return;
-  health.problems.insert(health.problems.begin(),
-                         problem_of(Code::STATUS_UNKNOWN, "The last health check is over a minute old, because the node is "
-                                                          "busy or hangs. Newer problems are not listed."));
+  health.problems.insert(health.problems.begin(), problem_of(Code::STATUS_UNKNOWN,
+                                                             "The last health check is over a minute old, because the node is "
+                                                             "busy or hangs. Newer problems are not listed."));
 }
 
 HostedHealth assess_health(const HealthObservations& observed) {

@@ -107,8 +107,9 @@ TEST_CASE_METHOD(Identities, "A plain backup lacks the secrets, and its users ar
   const std::string log = read_file(user_log_file(data)), copy = without_secrets(log);
   for (const char* secret : {rfc_key, "the proxy's secret", "its private key"}) {
     CHECK(log.contains(secret));
-    CHECK_FALSE(
-        (copy + without_secrets(log + "torn " + secret) + without_secrets(log + "bad " + secret + '\n')).contains(secret));
+    CHECK_FALSE(copy.contains(secret));
+    for (const char* line_end : {"", "\n"})  // a torn line, and a damaged one
+      CHECK_FALSE(without_secrets(std::string(log).append(secret).append(line_end)).contains(secret));
   }
   write_private_file_atomically(user_log_file(data), copy);
   CHECK_THAT(steps_for_omitted_secrets(data), ContainsSubstring("keys of ada.") && ContainsSubstring("https://fund.example"));

@@ -56,7 +56,8 @@ class SignalFiles(BacktestTest):
         events = [time.replace(":00:00", f":{7 * n % 59 + 1:02}:{n + 1:02}") for n, time in enumerate(hours)]
         self.write("x.csv", "time,open,high,low,close,volume\n" + "".join(f"{time},100,100,100,100,1000000\n" for time in hours))
         arguments = "--bars", "X=x.csv", "--bars", "Y=x.csv", "--signals", "signals.csv"
-        for name, times, is_refused in (("all", hours, True), ("one", hours[3:4], True), ("most", hours[:9] + events[20:23], True),
+        for name, times, is_refused in (("all", hours, True), ("one", hours[3:4], True),
+                                        ("most", hours[:9] + events[20:23], True),
                                         ("finer", sorted(hours + [time.replace(":00:", ":30:") for time in hours]), True),
                                         ("closes", closes, False), ("events", events, False), ("dates", DAYS[:4], False)):
             with self.subTest(name):

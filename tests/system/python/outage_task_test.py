@@ -26,7 +26,8 @@ class Outages(DailyAccount):
 
     def tasks(self):
         status = json.loads(self.run_tally("status", "--json", "--data", "node").stdout)
-        return {task["subject"]: task for task in status["accounts"][0]["hosted"]["tasks"] if task["code"] == "SIGNALS_MAY_BE_LOST"}
+        tasks = status["accounts"][0]["hosted"]["tasks"]
+        return {task["subject"]: task for task in tasks if task["code"] == "SIGNALS_MAY_BE_LOST"}
 
     def test_a_stop_raises_a_task_that_lasts_until_an_operator_ends_it(self):
         self.restart(600)

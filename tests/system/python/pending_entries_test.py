@@ -56,8 +56,8 @@ class PendingEntries(ProgramTest):
         self.join("bob")
         self.join("cy")
         self.signal_on_stale_price()
-        for name, command in (("ann", "investor withdraw ann 1000000 --immediate --as-typed"), ("bob", "flatten --investor bob --yes"),
-                              ("cy", "halt --reason test")):
+        for name, command in (("ann", "investor withdraw ann 1000000 --immediate --as-typed"),
+                              ("bob", "flatten --investor bob --yes"), ("cy", "halt --reason test")):
             self.assertEqual(re.findall(r"cancelled the pending entry of (\w+)", self.settled(*command.split())), [name])
 
     def test_an_expired_entry_and_a_new_investor_enter_late(self):
