@@ -13,11 +13,12 @@ namespace {
 
 bool is_small_payment(FactKind kind) { return kind == FactKind::dividend || kind == FactKind::funding; }
 
-// Real prices also move by a whole ratio over weeks, and rise fourfold in a squeeze or a takeover.
+// Real prices also move by a whole ratio over weeks, and rise fourfold in a squeeze or a takeover. A coin can rise much
+// more, and so large a factor is always near a whole one.
 std::optional<SplitRatio> evident_split(double fall, std::int64_t within_ns) {
   constexpr std::int64_t long_weekend_ns = 5 * ns_per_day;
-  constexpr double tolerance = 0.03, rise_min = 4.5;
-  if (within_ns > long_weekend_ns || (fall < 1 && 1 / fall < rise_min)) return std::nullopt;
+  constexpr double tolerance = 0.03, rise_min = 4.5, rise_max = 12.5;
+  if (within_ns > long_weekend_ns || (fall < 1 && (1 / fall < rise_min || 1 / fall > rise_max))) return std::nullopt;
   return share_ratio_near(fall, tolerance, 1);
 }
 

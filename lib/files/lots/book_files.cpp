@@ -81,7 +81,6 @@ std::optional<Booked> book(TradeBooks& books, const FillFile& file, const Trade&
   }
 }
 
-// The four output files. Nothing appears in the directory before commit().
 // Tax lots are private. A directory that exists keeps the permissions that its owner gave it.
 void create_output_directory(const std::filesystem::path& directory) {
   std::error_code unsupported;  // FAT and many network shares have no modes
@@ -89,6 +88,7 @@ void create_output_directory(const std::filesystem::path& directory) {
     std::filesystem::permissions(directory, std::filesystem::perms::owner_all, unsupported);
 }
 
+// The four output files. Nothing appears in the directory before commit().
 class BookFileSet {
  public:
   BookFileSet(const std::filesystem::path& directory, const Cells& owner_columns,
