@@ -138,7 +138,8 @@ class LostResize {
         order_.has_opposite_trade() ? distance(ruled) - 1 - order_.size / 4 : 2 * distance(ruled) + (adds_ ? 0 : late_handicap());
     const bool only_payments_fit = paid.score == 0 && !paid.lots.empty() && distance(ruled) > 0;
     const bool only_rebalance_fits = paid.lots.empty() && distance(ruled) == 0;
-    if (!paid.weights.empty() && !only_rebalance_fits && (only_payments_fit || paid.score <= tolerated))
+    const bool raises_payout = !adds_ && !order_.has_opposite_trade() && !due_payments().empty();
+    if (!paid.weights.empty() && (raises_payout || only_payments_fit || (paid.score <= tolerated && !only_rebalance_fits)))
       return {{divide(paid.weights, paid.lots, false), paid.lots.empty() ? 1 + paid.score : distance(paid.lots)}, true};
     return {{divide(targets, ruled, true), distance(ruled)}, false};
   }
@@ -269,7 +270,8 @@ class LostResize {
         if (payment.investor == holder.investor && (payment.amount > Money{}) == adds_ && !has_traded_since(payment) &&
             (payment.delay_ns <= 0 || in_decision_.contains(holder.investor))) {
           cents[holder.subscription] += static_cast<std::int64_t>(abs(payment.amount).units() / one_cent.units());
-          covered += std::min(order_.lots_worth(abs(payment.amount)), capacity_of(holder));
+          const std::int64_t rounded_up = adds_ ? 0 : 1;  // a sale must raise the whole amount
+          covered += std::min(order_.lots_worth(abs(payment.amount)) + rounded_up, capacity_of(holder));
         }
     return covered >= order_.size ? cents : LotCounts{};
   }

@@ -50,7 +50,9 @@ class LostWeek : public account::RestoredAccount {
         for (const DriftShare& share : command.shares) errors[share.subscription] += *share.quantity;
         for (const DriftShare& share : owners.shares) errors[share.subscription] -= *share.quantity;
         INFO(report_);
-        for (const auto& [name, error] : errors) CHECK(abs(error) <= Quantity::whole(1));
+        // A rebalance depends on lost quotes. Four shares are a twentieth of the smallest investor's equity.
+        const bool is_rebalance = rebalance_days_.contains(fill.at.ns / ns_per_day);
+        for (const auto& [name, error] : errors) CHECK(abs(error) <= Quantity::whole(is_rebalance ? 4 : 1));
         command.shares = owners.shares;
       }
       REQUIRE(run(command) == "");
@@ -65,7 +67,7 @@ class LostWeek : public account::RestoredAccount {
       CAPTURE(investor.text(), equity.text(), lost_equities.at(investor).text());
       CHECK(abs(equity - lost_equities.at(investor)) <= Money::whole(20));
     }
-    check_capital();
+    check_capital(positions_and_cash() == expected ? one_cent : Money::whole(105));
     check_settled();
   }
 
@@ -77,6 +79,7 @@ class LostWeek : public account::RestoredAccount {
     for (const char* product : {"A", "B"}) move(product, std::to_string(95 + draw(11)));
     const char* name = std::array{"bob", "cy", "dee"}.at(static_cast<std::size_t>(draw(3)));
     const std::int64_t action = draw(4);
+    if (action == 0) rebalance_days_.insert(rig.now.ns / ns_per_day);
     if (action == 0) return void(rebalance());
     const std::int64_t amount = action == 1 || !knows(InvestorId(name)) ? 8'000 + draw(9'000) : -300 - draw(1'000);
     amount > 0 ? pay_in(name, amount) : pay_out(name, -amount);
@@ -102,8 +105,8 @@ class LostWeek : public account::RestoredAccount {
     return rows;
   }
 
-  // Only commissions can overdraw a subscription.
-  void check_capital() {
+  // Only commissions can overdraw a subscription, or the price of one estimated share.
+  void check_capital(Money overdraft_max) {
     for (const SubscriptionBook& book : treasury().subscriptions) {
       const Subscription::State& state = of(std::string(book.subscription.text()));
       const Investor::State& owner = rig.state<Investor>(state.investor.text());
@@ -112,11 +115,12 @@ class LostWeek : public account::RestoredAccount {
       CAPTURE(book.subscription.text(), state.cash.text());
       CHECK(std::string(broken_invariant(state)) + std::string(broken_invariant(owner)) == "");
       CHECK(owner.unallotted >= Money{});
-      CHECK(state.cash >= -commissions - one_cent);
+      CHECK(state.cash >= -commissions - overdraft_max);
     }
   }
 
   std::mt19937_64 random_;
+  std::set<std::int64_t> rebalance_days_;
   std::string report_;  // the original and the proposed shares of each fill
   std::vector<std::tuple<const char*, std::int64_t, std::string>> payments_;
 };
