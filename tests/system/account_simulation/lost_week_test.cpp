@@ -32,6 +32,7 @@ class LostWeek : public account::RestoredAccount {
     const std::size_t trades = rig.venue.execution_count();
     restore();
     for (const auto& [name, amount, date] : payments_) REQUIRE(record(name, amount, date) == "");
+    std::map<SubscriptionId, Quantity> errors;  // of the positions so far
     for (const LostFill& fill : open_fills()) {
       if (draw(6) == 0) restart();
       ResolveDrift command{key(), ada, fill.number, "restore", {}, {}};
@@ -46,13 +47,14 @@ class LostWeek : public account::RestoredAccount {
             report_ += std::string(share.subscription.text()) + '=' + share.quantity->text() + ' ';
           report_ += shares == &owners.shares ? "\n" : "-> ";
         }
-        std::map<SubscriptionId, Quantity> errors;
+        std::map<SubscriptionId, Quantity> before = errors;
         for (const DriftShare& share : command.shares) errors[share.subscription] += *share.quantity;
         for (const DriftShare& share : owners.shares) errors[share.subscription] -= *share.quantity;
         INFO(report_);
         // A rebalance depends on lost quotes. Four shares are a twentieth of the smallest investor's equity.
         const bool is_rebalance = rebalance_days_.contains(fill.at.ns / ns_per_day);
-        for (const auto& [name, error] : errors) CHECK(abs(error) <= Quantity::whole(is_rebalance ? 4 : 1));
+        for (const auto& [name, error] : errors)
+          CHECK(abs(error) <= (is_rebalance ? Quantity::whole(4) : abs(before[name]) + Quantity::whole(1)));
         command.shares = owners.shares;
       }
       REQUIRE(run(command) == "");
