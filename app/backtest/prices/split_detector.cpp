@@ -6,6 +6,8 @@
 
 #include "app/backtest/prices/held_bars.hpp"
 #include "files/facts/price_adjustment.hpp"
+#include "files/tables/column_names.hpp"
+#include "files/tables/table_file.hpp"
 #include "files/time_text.hpp"
 
 namespace tally::backtest {
