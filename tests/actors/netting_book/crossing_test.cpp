@@ -84,6 +84,15 @@ TEST_CASE("Opposite entries in a closed market are crossed at the first mid afte
   CHECK(book.give({book.approved(1)}) == Book::Lines{"crossed BTC-USD#1 5 at 90 a=5 b=-5"});
 }
 
+TEST_CASE("A quote from just before the open is no price for a cross, however recent it is") {
+  Book book = book_at_close();
+  book.give({book.wish("a", "0", "5"), book.wish("b", "0", "-5")});
+  book.wait_ms(night_ms - 1'000);
+  book.give({book.mid("95")});
+  book.wait_out_mid();
+  CHECK(book.give({book.approved(1)}) == Book::Lines{"ordered BTC-USD#1 sell 5"});
+}
+
 TEST_CASE("An exit in a closed market is sent at once, although an opposite entry waits for the open") {
   Book book = book_at_close();
   book.give({book.wish("a", "0", "5"), book.wish("b", "0", "-2")});

@@ -72,6 +72,7 @@ TEST_CASE_METHOD(ClubAccount, "A leaver's cash does not wait for ever for the pr
   close_market_for_a_minute();
   submit(CloseInvestor{key(), ada, cy});
   REQUIRE(treasury().payouts.at(cy).hold == Code::MARKET_CLOSED);
+  rig.market.erase(ProductId("C"));
   rig.now = rig.now + 6 * ns_per_day;
   pass(20);
   CHECK((!treasury().payouts.contains(cy) || treasury().payouts.at(cy).hold != Code::MARKET_CLOSED));
