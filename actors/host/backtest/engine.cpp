@@ -89,7 +89,7 @@ bool Engine::take(const MarketChunk& chunk) {
     }
     if (!run_to(chunk, to)) return false;
     if (!spoken) return true;
-    const bool more_follow = (strategies_.several_may_speak() || hooks_.scheduled.signals) && gather_signals(*spoken);
+    const bool more_follow = (strategies_.has_simultaneous_intents() || hooks_.scheduled.signals) && gather_signals(*spoken);
     bool stopped = false;
     strategies_.speak(*spoken, [&](StrategyIntent& intent) {
       stopped = stopped || hooks_.stop();

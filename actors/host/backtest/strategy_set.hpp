@@ -68,11 +68,11 @@ class StrategySet {
       say(members_[words_[spoken_].member].intents[words_[spoken_].place]);
   }
 
-  // Whether more than one of them may say something at next().
-  bool several_may_speak() const {
+  // Whether several strategies may have an intent at next().
+  bool has_simultaneous_intents() const {
     return members_.size() > 1 && spoken_ + 1 < words_.size() && words_[spoken_ + 1].at == words_[spoken_].at;
   }
-  // Calls look(const StrategyIntent&) for what speak() will say.
+  // Calls look(const StrategyIntent&) for each intent that speak() will emit.
   template <class Look>
   void preview(Time moment, Look look) const {
     for (std::size_t i = spoken_; i < words_.size() && words_[i].at == moment; ++i)
